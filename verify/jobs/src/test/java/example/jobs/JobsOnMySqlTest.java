@@ -10,7 +10,6 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.Pieces;
 import io.mandate.election.job.Unguarded;
-import io.mandate.election.spi.Frameworks;
 import io.mandate.spring.boot.Elections;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -273,23 +272,6 @@ class JobsOnMySqlTest {
         assertThat(log.getAll())
                 .containsOnlyOnce("work-leaves-fence")
                 .contains("method=example.jobs.Shop.inTransaction");
-    }
-
-    @Test
-    void likeRelease004WorkLeavesRunOnceAfterItsTermToo() {
-        Runnable takeBack = Frameworks.behaveLike("0.0.4");
-        try {
-            assertThatThrownBy(() -> withinRunOnce(lock -> {
-                        lock.unlock().join();
-                        shop.services.apart(() -> shop.save(1));
-                        shop.save(2);
-                    }))
-                    .isInstanceOf(TermEndedException.class);
-        } finally {
-            takeBack.run();
-        }
-
-        assertThat(shop.billed()).containsExactly(1);
     }
 
     @Test

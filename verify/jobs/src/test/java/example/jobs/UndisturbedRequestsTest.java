@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.metrics.IMetricsTracker;
 import io.mandate.election.LockHandle;
-import io.mandate.election.spi.Frameworks;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import jakarta.persistence.EntityManagerFactory;
@@ -121,7 +120,7 @@ class UndisturbedRequestsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL", "MARIADB"})
-    void anAtomicUpdateMayFollowAnOldSnapshotIfTheGuardOrTheSwitchSaysSo(Database database) throws SQLException {
+    void anAtomicUpdateMayFollowAnOldSnapshotIfTheGuardSaysSo(Database database) throws SQLException {
         try (Shop shop = new Shop(database)) {
             shop.save(0);
             TransactionalGuard guard =
@@ -135,16 +134,10 @@ class UndisturbedRequestsTest {
                     .run();
             countingAfterAnotherHolder(shop, guard.acceptingOldSnapshots(), "second")
                     .run();
-            Runnable takeBack = Frameworks.behaveLike("0.0.4");
-            try {
-                countingAfterAnotherHolder(shop, guard, "third").run();
-            } finally {
-                takeBack.run();
-            }
 
             assertThat(shop.billed())
-                    .as("four other holders and two operations")
-                    .containsExactly(6);
+                    .as("three other holders and one operation")
+                    .containsExactly(4);
         }
     }
 

@@ -17,7 +17,6 @@ import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.NothingSentException;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.job.UnguardedWriteException;
-import io.mandate.election.spi.Frameworks;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -429,26 +428,6 @@ abstract class RunContract {
             writes.add("SET STATEMENT max_statement_time = 60 FOR " + insert(7, "apart"));
         }
         return writes;
-    }
-
-    @Test
-    void theSwitchForAnEarlierReleaseLetsOnlyAQuerysFunctionWriteApart() throws Exception {
-        assumeTrue(database != Database.H2, "H2 cannot tell that a function has written");
-        createWritingFunction();
-        Runnable takeBack = Frameworks.behaveLike("0.0.5");
-        try {
-            inPiece(connection -> {
-                run(pool, "SELECT bill(1)");
-                inTransaction(pool, apart -> run(apart, "SELECT bill(2)"));
-            });
-            assertThatThrownBy(() -> inPiece(connection ->
-                            inTransaction(pool, apart -> run(apart, "SELECT bill(3)", insert(4, "apart")))))
-                    .isInstanceOf(UnguardedWriteException.class);
-        } finally {
-            takeBack.run();
-        }
-
-        assertThat(rig.authors()).containsExactly("function", "function");
     }
 
     @Test

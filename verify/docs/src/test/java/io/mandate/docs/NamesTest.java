@@ -47,8 +47,8 @@ class NamesTest {
         }
         Set<String> library = Meters.ofTheLibrary();
         DOTTED_NAMES.addAll(library);
-        // The keys of a run's MDC, and a system property.
-        DOTTED_NAMES.addAll(List.of("mandate.job", "mandate.slot", "mandate.token", "mandate.behave-like"));
+        // The keys of a run's MDC.
+        DOTTED_NAMES.addAll(List.of("mandate.job", "mandate.slot", "mandate.token"));
         // Settings in PostgreSQL.
         DOTTED_NAMES.addAll(List.of("mandate.unguarded", "mandate.pgpool"));
         Stream.concat(library.stream(), Meters.ofANode().stream()).forEach(name -> METRICS.add(name.replace('.', '_')));

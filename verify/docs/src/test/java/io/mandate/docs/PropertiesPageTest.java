@@ -59,7 +59,7 @@ class PropertiesPageTest {
                 .filter(name -> !name.matches(NO_PROPERTIES))
                 .toList();
 
-        assertThat(names).contains("mandate.behave-like");
+        assertThat(names).contains("io.mandate.markProcess");
         assertThat(names)
                 .filteredOn(name -> !page.contains(cell(name)))
                 .as("properties that %s lacks", PAGE)

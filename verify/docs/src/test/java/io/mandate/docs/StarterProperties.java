@@ -1,7 +1,5 @@
 package io.mandate.docs;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.mandate.spring.boot.autoconfigure.MandateProperties;
@@ -36,9 +34,7 @@ final class StarterProperties {
                         JsonParser.parseReader(json).getAsJsonObject().getAsJsonArray("properties")) {
                     String name = text(each, "name");
                     if (name.matches("(.*\\.)?mandate(console)?\\..*")) {
-                        Property property = new Property(name, text(each, "defaultValue"), text(each, "description"));
-                        // JobProperties repeats five properties, and an IDE may show either description.
-                        assertThat(byName.put(name, property)).isIn(null, property);
+                        byName.put(name, new Property(name, text(each, "defaultValue"), text(each, "description")));
                     }
                 }
             }

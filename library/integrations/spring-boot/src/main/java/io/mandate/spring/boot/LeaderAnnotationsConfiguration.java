@@ -3,7 +3,6 @@ package io.mandate.spring.boot;
 import io.mandate.spring.boot.internal.JobObserver;
 import io.mandate.spring.boot.internal.JobSettings;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
-import io.mandate.spring.boot.internal.annotations.BehaveLike;
 import io.mandate.spring.boot.internal.annotations.WithLockAdvisor;
 import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.ManagerListeners;
@@ -28,7 +27,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
@@ -39,45 +37,33 @@ import org.springframework.core.type.AnnotationMetadata;
  */
 @Configuration(proxyBeanMethods = false)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-@EnableConfigurationProperties({JobSettings.class, JobProperties.class, MethodProperties.class})
+@EnableConfigurationProperties({JobSettings.class, MethodProperties.class})
 @Import(LeaderAnnotationsConfiguration.Proxies.class)
 public class LeaderAnnotationsConfiguration {
-    @Bean
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static BehaveLike mandateBehaveLike(Environment environment) {
-        return new BehaveLike(environment);
-    }
-
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     LeaderOnlyAdvisor leaderOnlyAdvisor(
             ObjectProvider<ApplicationCandidates> candidates,
             ObjectProvider<MethodProperties> properties,
-            ConfigurableListableBeanFactory beans,
-            Environment environment) {
-        return new LeaderOnlyAdvisor(
-                candidates,
-                properties,
-                new AnnotationTexts(beans),
-                new Calls(beans, BehaveLike.releasesAtReturn(environment)));
+            ConfigurableListableBeanFactory beans) {
+        return new LeaderOnlyAdvisor(candidates, properties, new AnnotationTexts(beans), new Calls(beans));
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    WithLockAdvisor withLockAdvisor(
-            ObjectProvider<Elections> elections, ConfigurableListableBeanFactory beans, Environment environment) {
+    WithLockAdvisor withLockAdvisor(ObjectProvider<Elections> elections, ConfigurableListableBeanFactory beans) {
         return new WithLockAdvisor(
                 elections,
                 beans.getBeanProvider(JobObserver.class),
                 name -> beans.getBeanProvider(ApplicationCandidates.class)
                         .ifAvailable(candidates -> candidates.addLock(name)),
                 new AnnotationTexts(beans),
-                new Calls(beans, BehaveLike.releasesAtReturn(environment)));
+                new Calls(beans));
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    @ConditionalOnClass(name = ManagerListeners.LISTENER)
+    @ConditionalOnClass(name = "org.springframework.transaction.TransactionManager")
     static BeanPostProcessor mandateThreadTransactions() {
         return new ManagerListeners();
     }
@@ -110,7 +96,7 @@ public class LeaderAnnotationsConfiguration {
     }
 
     @Bean
-    JobDefaults mandateJobDefaults(JobProperties properties, ApplicationContext context) {
+    JobDefaults mandateJobDefaults(JobSettings properties, ApplicationContext context) {
         return new JobDefaults(properties, context);
     }
 

@@ -2,7 +2,6 @@ package io.mandate.spring.boot;
 
 import io.mandate.election.Term;
 import io.mandate.election.spi.FrameworkJobs;
-import io.mandate.election.spi.Frameworks;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
 import io.mandate.spring.boot.internal.calls.Admission;
@@ -83,8 +82,7 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
      * turned that off.
      */
     private boolean isCalledAtOnce(Method method) {
-        return Calls.isDeferred(method)
-                && (!properties.get().deferReactive() || Frameworks.behavesLikeEarlierRelease());
+        return Calls.isDeferred(method) && !properties.get().deferReactive();
     }
 
     private Optional<Admission> admit(

@@ -12,7 +12,6 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
-import io.mandate.election.spi.Frameworks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -182,36 +181,6 @@ class CallsInTransactionsTest {
         manager.commit(begun.get(0));
 
         assertReleased();
-    }
-
-    @Test
-    void likeRelease003ALockEndsWithItsMethod() {
-        ApplicationContext earlier =
-                instances.start("mandate.behave-like=0.0.3", Database.class, Transactions.class, Accounts.class);
-
-        in(earlier.getBean(JdbcTransactionManager.class), PROPAGATION_REQUIRED, () -> {
-            terms.add(earlier.getBean(Accounts.class).withdraw(1));
-            terms.add(earlier.getBean(Accounts.class).reactive(2).block());
-            eventually(
-                    "the locks are free",
-                    () -> terms.stream().allMatch(term -> term.remaining().isZero()));
-        });
-    }
-
-    @Test
-    void aReleaseThatOnlyASystemPropertyCanNameStopsTheStart() {
-        assertThatThrownBy(() -> instances.start("mandate.behave-like=0.0.2", Accounts.class))
-                .rootCause()
-                .hasMessageContainingAll("mandate.behave-like", "'0.0.2'", "system properties");
-    }
-
-    @Test
-    void release004HoldsWhileItsContextIsOpen() {
-        try (Instances earlier = new Instances()) {
-            earlier.start("mandate.behave-like=0.0.3,0.0.4", Accounts.class);
-            assertThat(Frameworks.behavesLike("0.0.4")).isTrue();
-        }
-        assertThat(Frameworks.behavesLike("0.0.4")).isFalse();
     }
 
     @Test

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** This also runs on the oldest Spring Boot, where a child context shares its parent's beans of properties. */
 @Tag("integration")
 @Timeout(120)
 class ChildContextTest {

@@ -49,7 +49,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
@@ -463,11 +462,11 @@ class EntitiesBeforeFenceTest {
         assertThat(stored("note")).isEqualTo("second");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"mandate.guard.refresh-entities=false", "mandate.behave-like=0.0.4"})
-    void aPropertyLeavesAllEntitiesAsTheyAre(String property) {
+    @Test
+    void aPropertyLeavesAllEntitiesAsTheyAre() {
         try (Instances others = new Instances()) {
-            assertThat(centsAfterOwnUpdate(others.start(ALWAYS + " " + property, Database.class, Locks.class)))
+            assertThat(centsAfterOwnUpdate(others.start(
+                            ALWAYS + " mandate.guard.refresh-entities=false", Database.class, Locks.class)))
                     .isEqualTo(100);
         }
     }

@@ -376,7 +376,7 @@ class LeaderAnnotationsTest {
     void aJobRunsOnceForEachSlotThroughAHandOver() {
         ConfigurableApplicationContext leader = instances.leader("spring.threads.virtual.enabled=true", Jobs.class);
         Jobs first = leader.getBean(Jobs.class);
-        assertThat(first.thread.join()).startsWith(Runtime.version().feature() >= 21 ? "VirtualThread" : "Thread");
+        assertThat(first.thread.join()).startsWith("VirtualThread");
         Jobs second = instances.start("", Jobs.class).getBean(Jobs.class);
         eventually("the first has run", () -> first.slots.size() > 1);
         assertThat(second.slots).isEmpty();

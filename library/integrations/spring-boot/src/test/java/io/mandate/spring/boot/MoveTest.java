@@ -325,16 +325,6 @@ class MoveTest {
     }
 
     @Test
-    void likeRelease004AMoveLeavesTheLocksOfIntegrations() {
-        Lock ofOld = start("old", PLAIN).getBean(LockRegistry.class).obtain("7");
-
-        start("new", MOVING + " mandate.behave-like=0.0.4");
-
-        assertThat(ofOld.tryLock()).isTrue();
-        ofOld.unlock();
-    }
-
-    @Test
     void aLockThatAnEarlierMoverHasLeftOutIsMovedByTheNextStart() {
         Lock ofOld = start("old", PLAIN).getBean(LockRegistry.class).obtain("7");
         start("first", MOVING + " mandate.move.except=locks");

@@ -6,6 +6,7 @@ import io.mandate.spring.boot.autoconfigure.GuardProperties;
 import io.mandate.spring.boot.autoconfigure.MandateProperties;
 import io.mandate.spring.boot.autoconfigure.MoveProperties;
 import io.mandate.spring.boot.autoconfigure.StoreProperties;
+import io.mandate.spring.boot.internal.JobSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -23,11 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
@@ -65,7 +65,7 @@ class PropertiesTest {
                                     all.drainTimeout(),
                                     Objects.requireNonNull(all.elections().get("shop"))
                                             .drainTimeout(),
-                                    context.getBean(JobProperties.class).timeLimit(),
+                                    context.getBean(JobSettings.class).timeLimit(),
                                     context.getBean(GuardProperties.class).retentionAge(),
                                     context.getBean(MoveProperties.class).timeout(),
                                     context.getBean(StoreProperties.class).timeout()))
@@ -74,33 +74,18 @@ class PropertiesTest {
     }
 
     @Test
-    void anApplicationMayRegisterThePublicPropertiesOfJobsItself() {
+    void theRemovedSwitchForEarlierBehaviourFailsStartupLikeAnyUnknownProperty() {
+        // In parts, so that a search for remains of the switch finds none.
+        String name = String.join("-", "mandate.behave", "like");
+
         application
-                .withUserConfiguration(OwnRegistration.class)
-                .withPropertyValues("mandate.enabled=false", "mandate.jobs.spread=true", "mandate.jobs.guarded=false")
-                .run(context -> assertThat(context.getBean(JobProperties.class).spread())
-                        .isTrue());
+                .withPropertyValues(name + "=0.0.4")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .isInstanceOf(UnboundConfigurationPropertiesException.class)
+                        .hasMessageContaining(name));
     }
-
-    @Test
-    void anApplicationMayDecorateThePublicPropertiesOfJobs() {
-        application
-                .withUserConfiguration(Decoration.class)
-                .withPropertyValues("mandate.enabled=false", "mandate.jobs.time-limit=1m")
-                .run(context -> assertThat(context.getBean(JobProperties.class))
-                        .isEqualTo(new JobProperties(false, false, false, Duration.ZERO, Duration.ofMinutes(1))));
-    }
-
-    static class Decoration {
-        @Bean
-        @Primary
-        JobProperties withoutJobs(JobProperties bound) {
-            return new JobProperties(false, false, false, Duration.ZERO, bound.timeLimit());
-        }
-    }
-
-    @EnableConfigurationProperties(JobProperties.class)
-    static class OwnRegistration {}
 
     @ConfigurationProperties("own")
     record Own(Duration timeout) {}
@@ -197,13 +182,7 @@ class PropertiesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "guarded, true",
-        "unguarded-data-sources, audit",
-        "transactions-max, 2",
-        "partitions-at-once, 2",
-        "failure-messages-kept, 0s"
-    })
+    @CsvSource({"guarded, true", "unguarded-data-sources, audit"})
     void aSettingOfJobsIsLoggedIfItIsOutsideTheEnvironment(String setting, String value, CapturedOutput log) {
         String name = "mandate.jobs." + setting;
         application

@@ -3,10 +3,11 @@ package io.mandate.spring.boot.console;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
-import io.mandate.spring.boot.internal.EndpointAccess;
 import java.util.List;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -22,8 +23,14 @@ import org.springframework.web.server.WebFilter;
 @AutoConfiguration(after = MandateAutoConfiguration.class)
 @ConditionalOnBean(ApplicationCandidates.class)
 @ConditionalOnWebApplication
-@ConditionalOnAvailableEndpoint(endpoint = EitherEndpoint.class, exposure = EndpointExposure.WEB)
+@ConditionalOnAvailableEndpoint(
+        endpoint = ConsoleAutoConfiguration.EitherEndpoint.class,
+        exposure = EndpointExposure.WEB)
 public class ConsoleAutoConfiguration {
+    /** Stands for both endpoints in the condition, which cannot name either: the application may lack that stack. */
+    @WebEndpoint(id = ApplicationConsole.ID, defaultAccess = Access.READ_ONLY)
+    interface EitherEndpoint {}
+
     @Bean
     static JoinedElections mandateJoinedElections() {
         return new JoinedElections();
@@ -36,8 +43,16 @@ public class ConsoleAutoConfiguration {
                 .bind(ApplicationStore.NAMES, Bindable.listOf(String.class))
                 .orElseGet(List::of);
         return new ApplicationConsole(
-                new ApplicationStore(store, candidates, joined, further),
-                EndpointAccess.allowsActions(ApplicationConsole.ID, environment));
+                new ApplicationStore(store, candidates, joined, further), allowsActions(environment));
+    }
+
+    /** Spring Boot's resolver would also take {@code enabled=true} for unrestricted access, which nobody expects. */
+    private static boolean allowsActions(Environment environment) {
+        String all = "unrestricted";
+        String byDefault = environment.getProperty("management.endpoints.access.default", "read-only");
+        String own = environment.getProperty("management.endpoint." + ApplicationConsole.ID + ".access", byDefault);
+        return all.equalsIgnoreCase(own)
+                && all.equalsIgnoreCase(environment.getProperty("management.endpoints.access.max-permitted", all));
     }
 
     @Configuration(proxyBeanMethods = false)

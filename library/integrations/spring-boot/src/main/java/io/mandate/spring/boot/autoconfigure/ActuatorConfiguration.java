@@ -1,9 +1,7 @@
 package io.mandate.spring.boot.autoconfigure;
 
-import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.ApplicationCandidates;
-import io.mandate.spring.boot.internal.EndpointAccess;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -14,8 +12,6 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 
 /**
  * Registers Mandate's actuator endpoint and health indicator. Spring Boot 4 has moved the health types to another
@@ -28,15 +24,8 @@ class ActuatorConfiguration {
     static class Endpoints {
         @Bean
         @ConditionalOnAvailableEndpoint
-        MandateEndpoint mandateEndpoint(
-                LeaseStore store, ApplicationCandidates candidates, GuardReports guards, Environment environment) {
-            // Spring Boot before 3.4 offers every operation of an exposed endpoint, so there the endpoint itself must
-            // refuse actions.
-            boolean bootLimitsAccess = ClassUtils.isPresent(
-                    "org.springframework.boot.actuate.endpoint.Access", Endpoints.class.getClassLoader());
-            boolean allowsActions =
-                    Frameworks.behavesLike("0.0.4") || EndpointAccess.allowsActions("mandate", environment);
-            return new MandateEndpoint(store, candidates, guards, !bootLimitsAccess && !allowsActions);
+        MandateEndpoint mandateEndpoint(LeaseStore store, ApplicationCandidates candidates, GuardReports guards) {
+            return new MandateEndpoint(store, candidates, guards);
         }
 
         @Bean

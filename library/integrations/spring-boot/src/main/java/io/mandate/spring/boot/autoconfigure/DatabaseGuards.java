@@ -2,7 +2,6 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.jdbc.JdbcGuard;
-import io.mandate.election.spi.Frameworks;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
@@ -59,7 +58,6 @@ final class DatabaseGuards implements TransactionalGuards {
         if (EarlierEntities.arePossible()
                 && properties.refreshEntities()
                 && !properties.alwaysRefreshEntities()
-                && !Frameworks.behavesLike("0.0.4")
                 && !(dataSource instanceof AbstractRoutingDataSource)) {
             try {
                 observer.follow(properties.guard(dataSource, ANY_RESOURCE), hasTables);

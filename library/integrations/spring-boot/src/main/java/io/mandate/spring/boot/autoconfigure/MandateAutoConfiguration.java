@@ -8,7 +8,6 @@ import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.Elections;
 import io.mandate.spring.boot.GuardedJob;
-import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.LeaderAnnotationsConfiguration;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.MandateConfigurationException;
@@ -124,7 +123,6 @@ public class MandateAutoConfiguration {
         MandateProperties.refuseUnknown(context.getEnvironment());
         PropertyWarnings.log(context);
         Executor threads = context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false)
-                        && Runtime.version().feature() >= 21
                 ? new VirtualThreadTaskExecutor(THREADS)
                 : Frameworks.workers(runtime);
         Executor withClasses = task -> threads.execute(() -> runWith(context.getClassLoader(), task));
@@ -196,7 +194,7 @@ public class MandateAutoConfiguration {
         @Bean
         @Lazy
         JobGuards mandateJobGuards(
-                ListableBeanFactory beans, GuardProperties guards, MandateProperties properties, JobProperties jobs) {
+                ListableBeanFactory beans, GuardProperties guards, MandateProperties properties, JobSettings jobs) {
             return new JobGuards(beans, guards::builder, guards.createTables(), properties.enabled() && jobs.enabled());
         }
 
@@ -221,7 +219,7 @@ public class MandateAutoConfiguration {
 
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        @ConditionalOnClass(name = {EarlierEntities.HOLDER, SessionAges.LISTENER})
+        @ConditionalOnClass(name = {EarlierEntities.HOLDER, EarlierEntities.SESSION})
         static BeanPostProcessor mandateSessionAges() {
             return new SessionAges();
         }

@@ -40,11 +40,9 @@ public final class MandateEndpoint {
     private final LeaseStore store;
     private final ApplicationCandidates candidates;
     private final GuardReports guards;
-    private final boolean refusesActions;
 
-    MandateEndpoint(LeaseStore store, ApplicationCandidates candidates, GuardReports guards, boolean refusesActions) {
+    MandateEndpoint(LeaseStore store, ApplicationCandidates candidates, GuardReports guards) {
         this.guards = guards;
-        this.refusesActions = refusesActions;
         this.store = store;
         this.candidates = candidates;
     }
@@ -136,7 +134,7 @@ public final class MandateEndpoint {
      */
     @WriteOperation
     public void resign(String election) {
-        steered(election).resign();
+        candidate(election).resign();
     }
 
     /**
@@ -153,7 +151,7 @@ public final class MandateEndpoint {
     }
 
     Map<String, Object> steerSlot(String action, String election, String job, @Nullable String slot) {
-        Jobs jobs = steered(election).jobs();
+        Jobs jobs = candidate(election).jobs();
         if (slot != null && !action.equals("retry") && !action.equals("dismiss")) {
             throw invalid("only retry and dismiss take a slot: omit it for '" + action + "'");
         }
@@ -207,14 +205,6 @@ public final class MandateEndpoint {
                     ? invalid(String.valueOf(cause.getMessage()))
                     : failed;
         }
-    }
-
-    private Election steered(String election) {
-        if (refusesActions) {
-            throw invalid(
-                    "the endpoint only reads: set management.endpoint.mandate.access=unrestricted to allow actions");
-        }
-        return candidate(election);
     }
 
     private Election candidate(String election) {

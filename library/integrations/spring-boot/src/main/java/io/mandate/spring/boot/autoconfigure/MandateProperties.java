@@ -14,7 +14,6 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
@@ -51,21 +50,6 @@ public record MandateProperties(
         @DefaultValue("0") int priority,
         @DefaultValue Map<String, Overrides> elections,
         @DefaultValue("0s") Duration earlyTakeOver) {
-    @ConstructorBinding
-    public MandateProperties {}
-
-    /** Creates the properties with early take-over turned off. */
-    public MandateProperties(
-            boolean enabled,
-            @Nullable String election,
-            String candidate,
-            Duration ttl,
-            Duration drainTimeout,
-            int priority,
-            Map<String, Overrides> elections) {
-        this(enabled, election, candidate, ttl, drainTimeout, priority, elections, Duration.ZERO);
-    }
-
     /**
      * The properties {@code mandate.elections.NAME.*}, which override the general settings for one election or lock.
      *
@@ -79,18 +63,10 @@ public record MandateProperties(
             @Nullable Duration ttl,
             @Nullable Duration drainTimeout,
             @Nullable Integer priority,
-            @Nullable Duration earlyTakeOver) {
-        @ConstructorBinding
-        public Overrides {}
-
-        /** Creates overrides that keep the general setting for early take-over. */
-        public Overrides(@Nullable Duration ttl, @Nullable Duration drainTimeout, @Nullable Integer priority) {
-            this(ttl, drainTimeout, priority, null);
-        }
-    }
+            @Nullable Duration earlyTakeOver) {}
 
     ElectionBuilder describe(LeaseStore store, String name) {
-        Overrides own = elections.getOrDefault(name, new Overrides(null, null, null));
+        Overrides own = elections.getOrDefault(name, new Overrides(null, null, null, null));
         return Election.on(store)
                 .name(name)
                 .candidate(candidate)
@@ -112,8 +88,8 @@ public record MandateProperties(
     static void refuseUnknown(Environment environment) {
         List<ConfigurationPropertySource> sources = new ArrayList<>();
         ConfigurationPropertySources.get(environment)
-                .forEach(source -> sources.add(source.filter(name ->
-                        !name.toString().matches("mandate\\.((store|guard|jobs|methods|move)\\..*|behave-?like)"))));
+                .forEach(source -> sources.add(source.filter(
+                        name -> !name.toString().matches("mandate\\.(store|guard|jobs|methods|move)\\..*"))));
         new Binder(sources, new PropertySourcesPlaceholdersResolver(environment))
                 .bind(
                         "mandate",

@@ -150,8 +150,8 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
     }
 
     /**
-     * Returns the names to move, or none if the move is complete. A move that release 0.0.4 has made without the
-     * integrations' locks counts as complete, because its former store may be gone.
+     * Returns the names to move, or none if the move is complete. A stored move that was made without the integrations'
+     * locks counts as complete, because its former store may be gone.
      */
     private NavigableSet<String> due(String name) throws InterruptedException {
         NavigableSet<String> all = names.declared();

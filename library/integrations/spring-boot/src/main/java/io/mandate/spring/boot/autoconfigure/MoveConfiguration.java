@@ -5,8 +5,8 @@ import io.mandate.election.ElectionRuntime;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.spring.boot.Elections;
-import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.JobSettings;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -30,7 +30,7 @@ class MoveConfiguration {
     MoveAtStart mandateMove(
             MoveProperties move,
             MandateProperties properties,
-            JobProperties jobs,
+            JobSettings jobs,
             ObjectProvider<Elections> elections,
             ConfigurableApplicationContext context) {
         return new MoveAtStart(

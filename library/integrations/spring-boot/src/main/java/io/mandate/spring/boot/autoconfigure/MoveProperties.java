@@ -5,7 +5,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -41,32 +40,4 @@ public record MoveProperties(
         @DefaultValue("5m") Duration timeout,
         @NestedConfigurationProperty @Nullable StoreProperties to,
         @DefaultValue List<String> except,
-        @Nullable Boolean spread) {
-    /** Creates the properties. */
-    @ConstructorBinding
-    public MoveProperties {}
-
-    /** Creates the properties without {@code spread}. */
-    public MoveProperties(
-            @Nullable String name,
-            @Nullable StoreProperties from,
-            @Nullable String formerElection,
-            List<String> also,
-            long aboveToken,
-            Duration timeout,
-            @Nullable StoreProperties to,
-            List<String> except) {
-        this(name, from, formerElection, also, aboveToken, timeout, to, except, null);
-    }
-
-    /** Creates the properties without {@code to} and {@code except}. */
-    public MoveProperties(
-            @Nullable String name,
-            @Nullable StoreProperties from,
-            @Nullable String formerElection,
-            List<String> also,
-            long aboveToken,
-            Duration timeout) {
-        this(name, from, formerElection, also, aboveToken, timeout, null, List.of());
-    }
-}
+        @Nullable Boolean spread) {}

@@ -1,6 +1,5 @@
 package io.mandate.spring.boot.autoconfigure;
 
-import io.mandate.election.spi.Frameworks;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.MandateConfigurationException;
@@ -81,7 +80,7 @@ final class MovedNames {
     /** Returns the names of the locks that the application takes through ShedLock and Spring Integration. */
     NavigableSet<String> ofIntegrations() {
         NavigableSet<String> names = new TreeSet<>();
-        if (isOnlyRename() || Frameworks.behavesLike("0.0.4")) {
+        if (isOnlyRename()) {
             return names;
         }
         if (beans.containsBeanDefinition("mandateLockRegistry")) {

@@ -1,6 +1,5 @@
 package io.mandate.spring.boot.autoconfigure;
 
-import io.mandate.election.spi.Frameworks;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.spi.retry.LogText;
@@ -59,9 +58,7 @@ final class NamesInCode {
 
     /** Whether a move to another store is configured and does not cover this name yet. Sends no request. */
     boolean isNew(String name) {
-        if ((properties.from() == null && properties.to() == null)
-                || isSettled(name)
-                || Frameworks.behavesLike("0.0.4")) {
+        if ((properties.from() == null && properties.to() == null) || isSettled(name)) {
             return false;
         }
         settled.addAll(names.configured());
@@ -88,7 +85,7 @@ final class NamesInCode {
             return false;
         }
         Optional<String> obstacle = !moved.isEmpty() && !hasCarriedLocks(move)
-                ? Optional.of("release 0.0.4 has made the move")
+                ? Optional.of("the stored move was made without locks")
                 : excess(moved).or(() -> failureOf(from, name));
         obstacle.ifPresentOrElse(cause -> omit(name, cause), () -> names.add(name));
         return obstacle.isEmpty();

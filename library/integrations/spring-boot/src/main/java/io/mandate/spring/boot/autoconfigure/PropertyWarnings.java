@@ -26,7 +26,7 @@ import org.springframework.util.StringUtils;
 /**
  * Warns at startup of {@code mandate.*} properties that are ignored, have an unresolved placeholder or give a duration
  * without a unit, and of misspelt environment variables and system properties. These are not errors, because profiles
- * and hosts share settings, and because earlier releases accept them.
+ * and hosts share settings.
  */
 final class PropertyWarnings implements BindHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PropertyWarnings.class);

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -28,14 +27,6 @@ public record StoreProperties(
         @DefaultValue Jdbc jdbc,
         @DefaultValue Embedded embedded,
         @DefaultValue Mongodb mongodb) {
-    @ConstructorBinding
-    public StoreProperties {}
-
-    /** Creates the properties without a MongoDB store. */
-    public StoreProperties(@Nullable String url, Duration timeout, Jdbc jdbc, Embedded embedded) {
-        this(url, timeout, jdbc, embedded, new Mongodb(null, "mandate"));
-    }
-
     /**
      * The properties {@code mandate.store.mongodb.*}, for a store on the application's {@code MongoClient}.
      *
@@ -67,18 +58,7 @@ public record StoreProperties(
             @DefaultValue("undeclared") Replication replication,
             @DefaultValue("false") boolean notifications,
             @Nullable Boolean ownConnections,
-            @DefaultValue("true") boolean listenIfPossible) {
-        @ConstructorBinding
-        public Jdbc {}
-
-        /**
-         * Creates the properties with the default for {@code ownConnections}, and with {@code listenIfPossible} turned
-         * off.
-         */
-        public Jdbc(String table, Replication replication, boolean notifications) {
-            this(table, replication, notifications, null, false);
-        }
-    }
+            @DefaultValue("true") boolean listenIfPossible) {}
 
     /**
      * The properties {@code mandate.store.embedded.*}, for a Mandate node that runs inside the application.

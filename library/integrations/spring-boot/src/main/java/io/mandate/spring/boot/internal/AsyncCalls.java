@@ -36,7 +36,6 @@ import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Propagates the context of a job with a guard to the tasks that it submits to Spring's executors and to the
@@ -90,14 +89,11 @@ public final class AsyncCalls {
         }
     }
 
-    /**
-     * Whether the tasks of this kind of scheduler get the guard, which they can since Spring Boot 3.4 at the latest.
-     */
+    /** Whether the tasks of this kind of scheduler get the guard. */
     static boolean isFollowedScheduler(Class<?> scheduler) {
         return TaskScheduler.class.isAssignableFrom(scheduler)
                 && (ThreadPoolTaskScheduler.class.isAssignableFrom(scheduler)
-                        || SimpleAsyncTaskExecutor.class.isAssignableFrom(scheduler))
-                && ReflectionUtils.findField(scheduler, DECORATOR) != null;
+                        || SimpleAsyncTaskExecutor.class.isAssignableFrom(scheduler));
     }
 
     /** Wraps a scheduler's task, unless it is periodic, for the reason that {@link ScheduledTasks} gives. */

@@ -12,8 +12,7 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
  * A bind handler that accepts composite durations such as {@code 1h30m} in {@code mandate.*} properties, as Mandate's
- * annotations do. It is not a converter, because a converter would also affect the application's own properties. It
- * needs a parser from Spring Boot 3.4; with older versions, the usual binding error is reported.
+ * annotations do. It is not a converter, because a converter would also affect the application's own properties.
  */
 public final class CompositeDurations extends AbstractBindHandler {
     private static final ConfigurationPropertyName OURS = ConfigurationPropertyName.of("mandate");
@@ -33,7 +32,7 @@ public final class CompositeDurations extends AbstractBindHandler {
                     Duration read = DurationFormatterUtils.parse(text, DurationFormat.Style.COMPOSITE);
                     return onSuccess(name, target, context, read);
                 }
-            } catch (IllegalArgumentException | NoClassDefFoundError neither) {
+            } catch (IllegalArgumentException neither) {
                 error.addSuppressed(neither);
             }
         }

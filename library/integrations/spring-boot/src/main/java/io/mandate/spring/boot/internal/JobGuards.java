@@ -24,7 +24,6 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -77,7 +76,7 @@ public final class JobGuards {
                         method,
                         manager,
                         createsTables,
-                        JobSettings.Limits.of(beans.getBean(Environment.class)).transactionsMaxOrZero())));
+                        beans.getBean(JobSettings.class).transactionsMaxOrZero())));
         if (jobsRun) {
             runs.obtain();
         }

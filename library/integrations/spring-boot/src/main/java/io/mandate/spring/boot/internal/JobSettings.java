@@ -1,23 +1,19 @@
 package io.mandate.spring.boot.internal;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
 
 /**
- * Declares and checks all properties {@code mandate.jobs.*}. A new one goes here, because a new component of the public
- * {@code JobProperties} would break applications' record patterns. The first five are read from that bean, which
- * applications may replace. The others are read from the context's environment, because before Spring Boot 3.4 a child
- * context shares its parent's beans of properties.
+ * The properties {@code mandate.jobs.*}, which apply to all jobs of an application.
  *
  * @param enabled Whether this instance runs jobs.
  * @param spread Whether each job has its own election, so that jobs can run on different instances. Such jobs cannot
@@ -54,9 +50,6 @@ public record JobSettings(
     public static final String PREFIX = "mandate.jobs";
     public static final String GUARDED = PREFIX + ".guarded";
     static final String UNGUARDED_DATA_SOURCES = PREFIX + ".unguarded-data-sources";
-    private static final String TRANSACTIONS_MAX = PREFIX + ".transactions-max";
-    private static final String PARTITIONS_AT_ONCE = PREFIX + ".partitions-at-once";
-    private static final String FAILURE_MESSAGES_KEPT = PREFIX + ".failure-messages-kept";
 
     /** The two properties that bean post-processors need before any bean of properties exists. */
     public record SessionGuarding(boolean guarded, Set<String> unguardedDataSources) {
@@ -69,48 +62,25 @@ public record JobSettings(
         }
     }
 
-    /** The limits of jobs. Each is null unless the application has set it. */
-    public record Limits(
-            @Nullable Integer transactionsMax,
-            @Nullable Integer partitionsAtOnce,
-            @Nullable Duration failureMessagesKept) {
-        public static Limits of(Environment environment) {
-            return new Limits(
-                    read(environment, TRANSACTIONS_MAX, Integer.class),
-                    read(environment, PARTITIONS_AT_ONCE, Integer.class),
-                    read(environment, FAILURE_MESSAGES_KEPT, Duration.class));
+    /** Returns the limit of open job transactions, or 0 if the application has set none. */
+    int transactionsMaxOrZero() {
+        if (transactionsMax != null && transactionsMax < 1) {
+            throw new IllegalArgumentException(
+                    PREFIX + ".transactions-max is " + transactionsMax + ", so no job could run: choose at least 1");
         }
-
-        private static <T> @Nullable T read(Environment environment, String name, Class<T> type) {
-            return Binder.get(environment)
-                    .bind(name, Bindable.of(type), new CompositeDurations(BindHandler.DEFAULT))
-                    .orElse(null);
-        }
-
-        /** Returns the limit of open job transactions, or 0 if the application has set none. */
-        int transactionsMaxOrZero() {
-            if (transactionsMax != null && transactionsMax < 1) {
-                throw new IllegalArgumentException(
-                        TRANSACTIONS_MAX + " is " + transactionsMax + ", so no job could run: choose at least 1");
-            }
-            return Objects.requireNonNullElse(transactionsMax, 0);
-        }
+        return Objects.requireNonNullElse(transactionsMax, 0);
     }
 
     /** Returns the names of the properties that Spring has found outside the environment, where they have no effect. */
     public List<String> namesOutside(Environment environment) {
-        SessionGuarding guarding = SessionGuarding.of(environment);
-        Limits limits = Limits.of(environment);
-        Map<String, Boolean> isOutside = Map.of(
-                GUARDED, guarded && !guarding.guarded(),
-                UNGUARDED_DATA_SOURCES, !guarding.unguardedDataSources().containsAll(unguardedDataSources),
-                TRANSACTIONS_MAX, transactionsMax != null && limits.transactionsMax() == null,
-                PARTITIONS_AT_ONCE, partitionsAtOnce != null && limits.partitionsAtOnce() == null,
-                FAILURE_MESSAGES_KEPT,
-                        !failureMessagesKept.equals(Duration.ofDays(7)) && limits.failureMessagesKept() == null);
-        return isOutside.keySet().stream()
-                .filter(name -> isOutside.getOrDefault(name, false))
-                .sorted()
-                .toList();
+        SessionGuarding early = SessionGuarding.of(environment);
+        List<String> names = new ArrayList<>();
+        if (guarded && !early.guarded()) {
+            names.add(GUARDED);
+        }
+        if (!early.unguardedDataSources().containsAll(unguardedDataSources)) {
+            names.add(UNGUARDED_DATA_SOURCES);
+        }
+        return names;
     }
 }

@@ -3,7 +3,6 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.Pieces;
-import io.mandate.election.spi.Frameworks;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.internal.jpa.HibernateTenants;
@@ -201,8 +200,6 @@ record JobTransactions(
     @Override
     public @Nullable String otherTenant() {
         Tenants tenants = TENANTS.get();
-        String other = tenants == null ? null : tenants.other();
-        // Release 0.0.5 sends each write to the transaction's tenant.
-        return other == null || Frameworks.behavesLike("0.0.5") ? null : other;
+        return tenants == null ? null : tenants.other();
     }
 }

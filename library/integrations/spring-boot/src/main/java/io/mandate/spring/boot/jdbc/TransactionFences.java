@@ -4,7 +4,6 @@ import io.mandate.election.Term;
 import io.mandate.election.guard.jdbc.FencedTransaction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.ReadTime;
-import io.mandate.election.spi.Frameworks;
 import io.mandate.spring.boot.internal.EarlierReads;
 import io.mandate.spring.boot.internal.UnfencedLocks;
 import io.mandate.spring.boot.internal.calls.LostSessions;
@@ -75,7 +74,7 @@ final class TransactionFences implements TransactionSynchronization {
         FencedTransaction held = guard.transaction(term);
         fences.add(new Fence(guard, jdbc, term, ++entered, held));
         DataSource dataSource = Objects.requireNonNull(jdbc.getDataSource());
-        boolean refreshes = !isPassed && refresh != EntityRefresh.NEVER && !Frameworks.behavesLike("0.0.4");
+        boolean refreshes = !isPassed && refresh != EntityRefresh.NEVER;
         boolean trustsFence = refreshes && refresh == EntityRefresh.IF_IN_DOUBT && !UnfencedLocks.include(term);
         boolean mayBeOutdated = true;
         if (EarlierEntities.arePossible()) {

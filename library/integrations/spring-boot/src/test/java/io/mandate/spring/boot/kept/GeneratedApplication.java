@@ -10,8 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
-import org.springframework.util.ClassUtils;
 
 /** The source of an application with scheduled methods and tasks, and what Spring's documentation says of its jobs. */
 final class GeneratedApplication {
@@ -20,10 +18,6 @@ final class GeneratedApplication {
 
     /** The job whose run the test holds. It has the default scheduler. */
     static final String HELD = "held";
-
-    /** Whether this is Spring 6.2 or later, and not 6.0. */
-    private static final boolean IS_RECENT =
-            ClassUtils.hasAtLeastOneMethodWithName(ThreadPoolTaskScheduler.class, "setTaskDecorator");
 
     private static final String SOURCE = """
             import static java.util.concurrent.TimeUnit.*;
@@ -99,11 +93,10 @@ final class GeneratedApplication {
         there = now.withOffsetSameInstant(
                 ZoneOffset.ofTotalSeconds(now.getOffset().getTotalSeconds() + (int) shift.toSeconds()));
         random = new SplittableRandom(seed);
-        Scheduler drawn = Scheduler.values()[seed % Scheduler.values().length];
-        scheduler = drawn == Scheduler.SIMPLE_ASYNC && !IS_RECENT ? Scheduler.POOL : drawn;
+        scheduler = Scheduler.values()[seed % Scheduler.values().length];
         hasHandler = random.nextInt(4) > 0
                 && !List.of(Scheduler.EXECUTOR_BEAN, Scheduler.NONE).contains(scheduler);
-        isObserved = random.nextInt(4) > 0 && IS_RECENT;
+        isObserved = random.nextInt(4) > 0;
         addScheduler();
         held = draw(attributes().filter(timing -> timing.runs() == ENDLESS));
         methods.add("@Scheduled(%s) LINE void held() { probe.run(\"held\", null); }".formatted(held.text()));
@@ -114,7 +107,7 @@ final class GeneratedApplication {
         for (int number = 0; number < 3; number++) {
             addTask("task" + number);
         }
-        if (random.nextInt(8) == 0 && IS_RECENT) {
+        if (random.nextInt(8) == 0) {
             methods.add("@Scheduled(initialDelay = 0) LINE reactor.core.publisher.Mono<Void> consume() {"
                     + " return probe.endlessStream(\"consume\"); }");
             jobs.add(new Job("consume", 1, true, List.of("ran")));
@@ -130,18 +123,13 @@ final class GeneratedApplication {
 
     private void addScheduler() {
         String settings = (hasHandler ? "it.setErrorHandler(probe::handle); " : "")
-                + (random.nextInt(4) > 0 && IS_RECENT ? "it.setTaskDecorator(probe::decorate); " : "");
+                + (random.nextInt(4) > 0 ? "it.setTaskDecorator(probe::decorate); " : "");
         boolean awaitsTermination = random.nextBoolean();
         String pool = "@Bean ThreadPoolTaskScheduler %s() { var it = new ThreadPoolTaskScheduler(); %s return it; }";
         switch (scheduler) {
             case DEFAULT, POOL -> {
-                beans.add("@Bean %sTaskSchedulerCustomizer settings() { return it -> { %s}; }"
-                        .formatted(IS_RECENT ? "ThreadPool" : "", settings));
-                if (!IS_RECENT) {
-                    // Boot 3.0 defines no scheduler beside a SchedulingConfigurer.
-                    beans.add("@Bean ThreadPoolTaskScheduler taskScheduler(TaskSchedulerBuilder it) {"
-                            + " return it.build(); }");
-                }
+                beans.add("@Bean ThreadPoolTaskSchedulerCustomizer settings() { return it -> { %s}; }"
+                        .formatted(settings));
                 properties.add("spring.task.scheduling.pool.size=" + (scheduler == Scheduler.POOL ? 4 : 1));
                 if (awaitsTermination) {
                     properties.add("spring.task.scheduling.shutdown.await-termination=true");
@@ -187,8 +175,8 @@ final class GeneratedApplication {
                 timings.add(index, further);
             }
         }
-        boolean hasOther = scheduler == Scheduler.TWO_NAMED && IS_RECENT && random.nextBoolean();
-        boolean isReactive = IS_RECENT && random.nextInt(4) == 0;
+        boolean hasOther = scheduler == Scheduler.TWO_NAMED && random.nextBoolean();
+        boolean isReactive = random.nextInt(4) == 0;
         String failure = oneOf(
                 "null",
                 "null",
@@ -239,7 +227,7 @@ final class GeneratedApplication {
         String zone = ", zone = 'GMT" + there.getOffset() + "'";
         String period = oneOf("fixedRate", "fixedDelay");
         String macro = oneOf("@hourly", "@daily", "@midnight", "@weekly", "@monthly", "@yearly", "@annually");
-        Stream<Timing> always = Stream.of(
+        return Stream.of(
                 timing(ENDLESS, "cron = '* * * * * *'"),
                 timing(ENDLESS, "cron = '* * " + there.getHour() + " * * ?'" + zone),
                 timing(ENDLESS, period + " = " + oneOf("40", "100", "150")),
@@ -254,19 +242,17 @@ final class GeneratedApplication {
                 timing(0, "cron = '" + oneOf("-", "${off}") + "'"),
                 timing(0, "cron = '" + macro + "'" + zone),
                 timing(0, "cron = '0 0 " + (there.getHour() + 18) % 24 + " * * *'" + zone),
-                timing(0, period + " = 1, initialDelay = 3, timeUnit = HOURS"));
-        Stream<Timing> recent = Stream.of(
+                timing(0, period + " = 1, initialDelay = 3, timeUnit = HOURS"),
                 timing(ENDLESS, period + "String = '130ms'"),
                 timing(1, "initialDelay = " + oneOf("0", "200")),
                 timing(1, "initialDelayString = '" + oneOf("50ms", "${period}") + "'"),
                 timing(0, "initialDelay = 2, timeUnit = DAYS"));
-        return IS_RECENT ? Stream.concat(always, recent) : always;
     }
 
     private Stream<Timing> registrations() {
         String period = oneOf("FixedRate", "FixedDelay");
         String zoned = "new CronTrigger('* * %d * * *', ZoneId.of('%s'))".formatted(there.getHour(), there.getOffset());
-        Stream<Timing> always = Stream.of(
+        return Stream.of(
                 timing(ENDLESS, "addCronTask(TASK, '* * * * * *')"),
                 timing(ENDLESS, "addTriggerTask(TASK, " + zoned + ")"),
                 timing(ENDLESS, "add" + period + "Task(TASK, Duration.ofMillis(100))"),
@@ -277,10 +263,8 @@ final class GeneratedApplication {
                 timing(1, "add" + period + "Task(TASK, Duration.ofHours(5))"),
                 timing(0, "add" + period + "Task(new IntervalTask(TASK, Duration.ofSeconds(1), Duration.ofHours(2)))"),
                 timing(0, "addTriggerTask(TASK, last -> null)"),
-                timing(0, "addCronTask(TASK, '-')"));
-        return IS_RECENT
-                ? Stream.concat(always, Stream.of(timing(1, "addOneTimeTask(TASK, Duration.ofMillis(50))")))
-                : always;
+                timing(0, "addCronTask(TASK, '-')"),
+                timing(1, "addOneTimeTask(TASK, Duration.ofMillis(50))"));
     }
 
     private static Timing timing(int runs, String text) {

@@ -8,9 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
-import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
@@ -67,18 +65,10 @@ public final class AnnotationTexts {
     /** Parses a duration such as {@code 30s}, {@code 1h30m} or {@code PT90M}. A bare number means milliseconds. */
     public static Duration parse(String attribute, String value) {
         try {
-            return DurationStyle.detectAndParse(value);
-        } catch (IllegalArgumentException notOfBoot) {
-            try {
-                return DurationFormatterUtils.parse(value, DurationFormat.Style.COMPOSITE);
-            } catch (IllegalArgumentException neither) {
-                throw new IllegalArgumentException(
-                        attribute + " '" + value + "' is not a duration: write it as 30s, 1h30m or PT90M", neither);
-            } catch (NoClassDefFoundError olderSpring) {
-                throw new IllegalArgumentException(
-                        attribute + " '" + value + "' is not a duration before Spring Boot 3.4: write 30s or PT90M",
-                        notOfBoot);
-            }
+            return DurationFormatterUtils.detectAndParse(value);
+        } catch (IllegalArgumentException refused) {
+            throw new IllegalArgumentException(
+                    attribute + " '" + value + "' is not a duration: write it as 30s, 1h30m or PT90M", refused);
         }
     }
 }

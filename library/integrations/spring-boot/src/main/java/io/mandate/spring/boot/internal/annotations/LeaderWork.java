@@ -35,7 +35,7 @@ public final class LeaderWork {
 
     private static final int SHOWN_MAX = 10;
 
-    /** How many times a follower polls for the leader's record, which release 0.0.2 and earlier never write. */
+    /** How many times a follower polls for the leader's record, whose only write may have failed. */
     private static final int POLLS_MAX = 5;
 
     private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);

@@ -22,8 +22,7 @@ import org.springframework.util.ClassUtils;
 /**
  * Runs an intercepted {@code LeaderOnly} or {@code WithLock} call. It obtains an {@link Admission} from a {@link Gate},
  * sets the {@link TermScope}, and invokes the method. The admission is held until the method has returned, any future
- * or reactive result has completed, and the transactions that the call has worked in have ended. With
- * {@code BehaveLike.releasesAtReturn}, transactions do not prolong it.
+ * or reactive result has completed, and the transactions that the call has worked in have ended.
  */
 public final class Calls {
     static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");
@@ -37,11 +36,9 @@ public final class Calls {
             "org.reactivestreams.Publisher", "java.util.concurrent.Flow$Publisher", "kotlinx.coroutines.flow.Flow");
 
     private final ListableBeanFactory beans;
-    private final boolean releasesAtReturn;
 
-    public Calls(ListableBeanFactory beans, boolean releasesAtReturn) {
+    public Calls(ListableBeanFactory beans) {
         this.beans = beans;
-        this.releasesAtReturn = releasesAtReturn;
     }
 
     private static boolean isPresent(String type) {
@@ -91,11 +88,10 @@ public final class Calls {
 
     /**
      * Returns the caller's transactions as they apply to the called method. None of them is active if the method
-     * suspends them, or if transactions must not prolong an admission ({@code releasesAtReturn}).
+     * suspends them.
      */
     CallerTransactions within(MethodInvocation call, CallerTransactions transactions) {
-        return !transactions.active().isEmpty()
-                        && (releasesAtReturn || DeclaredTransactions.suspendsCaller(call, beans))
+        return !transactions.active().isEmpty() && DeclaredTransactions.suspendsCaller(call, beans)
                 ? transactions.suspended()
                 : transactions;
     }

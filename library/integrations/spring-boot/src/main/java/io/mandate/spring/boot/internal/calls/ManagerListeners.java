@@ -14,12 +14,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
  * A bean post-processor that adds a listener to each {@link AbstractPlatformTransactionManager}. The listener reports
- * the start and end of transactions to {@link ThreadTransactions}. It is a separate class because such listeners exist
- * only since Spring Boot 3.2.
+ * the start and end of transactions to {@link ThreadTransactions}.
  */
 public final class ManagerListeners implements BeanPostProcessor {
-    public static final String LISTENER = "org.springframework.transaction.TransactionExecutionListener";
-
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof AbstractPlatformTransactionManager manager) {

@@ -3,7 +3,6 @@ package io.mandate.spring.boot.internal.calls;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.Unguarded;
-import io.mandate.election.spi.Frameworks;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.election.spi.jdbc.SqlStates;
@@ -103,7 +102,7 @@ public final class SuspendedFence implements TransactionSynchronization {
 
     private void requireHeld() {
         Connection fenced = connection;
-        if (fenced == null || Unguarded.isDeclared() || Frameworks.behavesLike("0.0.4")) {
+        if (fenced == null || Unguarded.isDeclared()) {
             return;
         }
         terms.forEach(term -> term.requireValid(Duration.ZERO));

@@ -2,7 +2,6 @@ package io.mandate.spring.boot.internal.jobs;
 
 import io.mandate.election.ScheduleBuilder;
 import io.mandate.election.job.SessionGuard;
-import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.internal.JobGuards;
 import io.mandate.spring.boot.internal.JobSettings;
@@ -18,15 +17,15 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Supplies what all {@link LeaderScheduled} jobs of an application share: the defaults from {@link JobProperties}, the
+ * Supplies what all {@link LeaderScheduled} jobs of an application share: the defaults from {@link JobSettings}, the
  * signal that the application is ready, the observation registry and the database guards. Thread-safe.
  */
 public final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
-    private final JobProperties properties;
+    private final JobSettings properties;
     private final ApplicationContext context;
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
-    public JobDefaults(JobProperties properties, ApplicationContext context) {
+    public JobDefaults(JobSettings properties, ApplicationContext context) {
         this.properties = properties;
         this.context = context;
     }
@@ -37,10 +36,6 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
         if (event.getApplicationContext() == context) {
             ready.complete(true);
         }
-    }
-
-    JobProperties properties() {
-        return properties;
     }
 
     ObservationRegistry observations() {
@@ -90,9 +85,8 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
     public ScheduleBuilder applyTo(ScheduleBuilder job) {
         job.enabled(properties.enabled()).lateTolerance(properties.lateTolerance());
         Optional.ofNullable(properties.timeLimit()).ifPresent(job::timeLimit);
-        JobSettings.Limits limits = JobSettings.Limits.of(context.getEnvironment());
-        Optional.ofNullable(limits.failureMessagesKept()).ifPresent(job::failureMessagesKept);
-        Optional.ofNullable(limits.partitionsAtOnce()).ifPresent(job::partitionsAtOnce);
+        job.failureMessagesKept(properties.failureMessagesKept());
+        Optional.ofNullable(properties.partitionsAtOnce()).ifPresent(job::partitionsAtOnce);
         return properties.waitForReady() ? job.notBefore(ready) : job;
     }
 }

@@ -131,7 +131,7 @@ public record LeaderJob(
     }
 
     public boolean isEnabled() {
-        return defaults.properties().enabled();
+        return defaults.areEnabled();
     }
 
     /** Whether the job runs only while this instance leads the election that the annotation names. */

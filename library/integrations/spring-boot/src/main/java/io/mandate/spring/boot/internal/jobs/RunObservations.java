@@ -8,53 +8,36 @@ import org.springframework.scheduling.support.DefaultScheduledTaskObservationCon
 import org.springframework.scheduling.support.ScheduledTaskObservationContext;
 import org.springframework.scheduling.support.ScheduledTaskObservationConvention;
 import org.springframework.scheduling.support.ScheduledTaskObservationDocumentation;
-import org.springframework.util.ClassUtils;
 
 /**
  * Wraps each run of a job in the same Micrometer observation that Spring creates for {@code @Scheduled} methods, so
  * that existing dashboards and conventions apply. Thread-safe.
  */
 record RunObservations(ObservationRegistry registry, Object bean, Method method) {
-    /** Whether Spring has observations for scheduled methods, as it does since Spring Boot 3.2. */
-    private static final boolean SPRING_OBSERVES = ClassUtils.isPresent(
-            "org.springframework.scheduling.support.ScheduledTaskObservationContext",
-            RunObservations.class.getClassLoader());
+    private static final ScheduledTaskObservationConvention CONVENTION =
+            new DefaultScheduledTaskObservationConvention();
 
     /** The work of a run, within the scope of its observation. */
     interface Observed {
         void run(Observation observation) throws Exception;
     }
 
+    /**
+     * Runs the work in an observation. Job, slot and token are high-cardinality values and not meter tags, because
+     * Prometheus needs the same tags on all timers of one name, and Spring's own timers lack these.
+     */
     void observe(Run run, Observed work) throws Exception {
-        if (SPRING_OBSERVES) {
-            LikeSpring.observe(this, run, work);
-        } else {
-            work.run(Observation.NOOP);
-        }
-    }
-
-    /** Holds the code that uses Spring's observation types, so that it is loaded only if those types exist. */
-    private static final class LikeSpring {
-        private static final ScheduledTaskObservationConvention CONVENTION =
-                new DefaultScheduledTaskObservationConvention();
-
-        /**
-         * Runs the work in an observation. Job, slot and token are high-cardinality values and not meter tags, because
-         * Prometheus needs the same tags on all timers of one name, and Spring's own timers lack these.
-         */
-        static void observe(RunObservations of, Run run, Observed work) throws Exception {
-            ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(of.bean, of.method);
-            Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
-                    .observation(null, CONVENTION, () -> context, of.registry)
-                    .highCardinalityKeyValue("mandate.job", run.job())
-                    .highCardinalityKeyValue("mandate.slot", run.slot().toString())
-                    .highCardinalityKeyValue(
-                            "mandate.token", Long.toString(run.term().token()));
-            Observation.CheckedRunnable<Exception> completed = () -> {
-                work.run(observation);
-                context.setComplete(true);
-            };
-            observation.observeChecked(completed);
-        }
+        ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(bean, method);
+        Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
+                .observation(null, CONVENTION, () -> context, registry)
+                .highCardinalityKeyValue("mandate.job", run.job())
+                .highCardinalityKeyValue("mandate.slot", run.slot().toString())
+                .highCardinalityKeyValue(
+                        "mandate.token", Long.toString(run.term().token()));
+        Observation.CheckedRunnable<Exception> completed = () -> {
+            work.run(observation);
+            context.setComplete(true);
+        };
+        observation.observeChecked(completed);
     }
 }

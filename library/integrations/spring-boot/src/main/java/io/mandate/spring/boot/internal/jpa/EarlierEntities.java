@@ -22,9 +22,11 @@ public final class EarlierEntities {
     /** The class whose presence shows that Spring's JPA support is on the class path. */
     public static final String HOLDER = "org.springframework.orm.jpa.EntityManagerHolder";
 
+    /** The class whose presence shows that Hibernate is on the class path. */
+    public static final String SESSION = "org.hibernate.Session";
+
     private static final boolean JPA = isPresent(HOLDER);
-    private static final boolean HIBERNATE = isPresent("org.hibernate.Session");
-    private static final boolean LISTENS = isPresent(SessionAges.LISTENER);
+    private static final boolean HIBERNATE = isPresent(SESSION);
 
     private final IdentityHashMap<Object, SessionRefresh> sessions = new IdentityHashMap<>();
 
@@ -42,7 +44,7 @@ public final class EarlierEntities {
      * {@code ReadTime.unknown()} if there are no such entities, or if their age is unknown.
      */
     public static ReadTime readTime(DataSource dataSource) {
-        return (JPA && LISTENS ? sessionsOn(dataSource) : List.of())
+        return (arePossible() ? sessionsOn(dataSource) : List.of())
                 .stream()
                         .filter(session -> !SessionRefresh.knows(session) || SessionRefresh.hasEntities(session))
                         .map(session -> SessionAge.of(session))

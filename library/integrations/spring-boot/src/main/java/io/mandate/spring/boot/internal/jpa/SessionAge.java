@@ -5,18 +5,15 @@ import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
-import org.hibernate.BaseSessionEventListener;
+import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Follows a Hibernate session to know how old its entities can be. It only listens, and sends no statement. Confined to
  * the session's thread.
- *
- * <p>The base class is needed for Hibernate 6.1, whose listener interface has no default methods. If a Hibernate
- * version lacks that base class, this class is not used, and the age of all entities is unknown.
  */
-final class SessionAge extends BaseSessionEventListener {
+final class SessionAge implements SessionEventListener {
     private static final long serialVersionUID = 1L;
 
     private static final Map<Object, SessionAge> OPEN = Collections.synchronizedMap(new WeakHashMap<>());

@@ -12,9 +12,6 @@ import org.springframework.util.ReflectionUtils;
  * sessions have an unknown age.
  */
 public final class SessionAges implements BeanPostProcessor {
-    /** The name of the Hibernate class that {@link SessionAge} extends, and that must be on the class path. */
-    public static final String LISTENER = "org.hibernate.BaseSessionEventListener";
-
     @Override
     @SuppressWarnings("unchecked")
     public Object postProcessBeforeInitialization(Object bean, String name) {

@@ -21,7 +21,6 @@ import org.hibernate.Session;
 import org.hibernate.SessionBuilder;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.exception.SQLGrammarException;
-import org.springframework.util.ClassUtils;
 
 /**
  * Reloads the entities of a Hibernate session after a guard has fenced its transaction, so that they include the
@@ -43,10 +42,6 @@ final class SessionRefresh {
             "fences-reread-entities",
             "each new fence reads the loaded entities again, over " + COSTLY_ENTITIES + " in this transaction",
             "flush and clear the EntityManager between the fences, or use keepingEntities() of the guard");
-
-    /** Whether a session's fetch batch size can be set, as it can since Hibernate 6.3. */
-    private static final boolean FETCHES_IN_BATCHES =
-            ClassUtils.hasMethod(Session.class, "setFetchBatchSize", int.class);
 
     /** Caches for each entity persister whether its table exists. */
     private static final Map<Object, Boolean> HAS_TABLE = Collections.synchronizedMap(new WeakHashMap<>());
@@ -144,9 +139,7 @@ final class SessionRefresh {
                 (SessionImplementor) options.connection(connection).openSession();
         copies.setCacheMode(CacheMode.IGNORE);
         copies.setHibernateFlushMode(FlushMode.MANUAL);
-        if (FETCHES_IN_BATCHES) {
-            copies.setFetchBatchSize(IDS_PER_QUERY);
-        }
+        copies.setFetchBatchSize(IDS_PER_QUERY);
         List.copyOf(copies.getLoadQueryInfluencers().getEnabledFilterNames()).forEach(copies::disableFilter);
         for (String name : session.getLoadQueryInfluencers().getEnabledFilterNames()) {
             Filter filter = copies.enableFilter(name);

@@ -221,7 +221,7 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
                     .or(() -> jobs.get().wrappedIn(task));
         }
 
-        /** Spring 6.0 leaves it to the registrar to create a scheduler if the application has none. */
+        /** A configurer may remove the scheduler. Spring's replacement would bypass the {@link KeptScheduler}. */
         @Override
         protected void scheduleTasks() {
             if (chosen == null) {

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.Trigger;
-import org.springframework.util.ClassUtils;
 
 /**
  * Gives single runs of a task to Spring's scheduler as if they were repetitions. The scheduler then chooses the same
@@ -22,9 +21,6 @@ import org.springframework.util.ClassUtils;
 record SchedulerThreads(TaskScheduler springs, Runnable task, boolean hasFixedDelay) {
     private static final Duration NEVER = Duration.ofDays(36_500);
     private static final Duration RETRY_MAX = Duration.ofMinutes(1);
-
-    /** Whether a task can name its scheduler, as it can since Spring 6.1. */
-    private static final boolean HAS_QUALIFIERS = ClassUtils.hasMethod(SchedulingAwareRunnable.class, "getQualifier");
 
     void execute(Runnable run) {
         CompletableFuture<@Nullable Future<?>> repetitions = new CompletableFuture<>();
@@ -48,8 +44,7 @@ record SchedulerThreads(TaskScheduler springs, Runnable task, boolean hasFixedDe
                 ? null
                 : context.getClock()
                         .instant()
-                        .plusSeconds(pauseSeconds.getAndUpdate(
-                                last -> Math.min(Math.max(1, 2 * last), RETRY_MAX.toSeconds())));
+                        .plusSeconds(pauseSeconds.getAndUpdate(last -> Math.clamp(2 * last, 1, RETRY_MAX.toSeconds())));
     }
 
     /**
@@ -76,7 +71,7 @@ record SchedulerThreads(TaskScheduler springs, Runnable task, boolean hasFixedDe
 
         @Override
         public @Nullable String getQualifier() {
-            return HAS_QUALIFIERS && task instanceof SchedulingAwareRunnable aware ? aware.getQualifier() : null;
+            return task instanceof SchedulingAwareRunnable aware ? aware.getQualifier() : null;
         }
 
         @Override
