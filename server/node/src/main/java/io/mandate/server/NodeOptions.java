@@ -70,8 +70,7 @@ public record NodeOptions(
         List<URI> listenMetricsUrls,
         Set<Long> givenUpMembers,
         boolean extensiveMetrics,
-        boolean jsonGateway)
-        implements NodeOptionsForwards {
+        boolean jsonGateway) {
     private static final Duration INITIAL_CLUSTER_WAIT_MAX = Duration.ofDays(365);
 
     /**
@@ -117,149 +116,6 @@ public record NodeOptions(
             throw new IllegalArgumentException(
                     "--peer-cert-file needs --peer-trusted-ca-file: members check each other");
         }
-    }
-
-    /** Creates options with the JSON gateway. */
-    public NodeOptions(
-            String name,
-            Path dataDirectory,
-            List<URI> listenClientUrls,
-            List<URI> advertiseClientUrls,
-            URI listenPeerUrl,
-            Map<String, URI> initialCluster,
-            boolean joinExisting,
-            String clusterToken,
-            RaftSettings raft,
-            EtcdApiOptions api,
-            WatchLimits watches,
-            AutoCompaction autoCompaction,
-            @Nullable TlsOptions clientTls,
-            @Nullable TlsOptions peerTls,
-            AuthOptions auth,
-            Set<String> corsOrigins,
-            @Nullable BackupSchedule backups,
-            boolean forceNewCluster,
-            Duration initialClusterWait,
-            List<URI> listenMetricsUrls,
-            Set<Long> givenUpMembers,
-            boolean extensiveMetrics) {
-        this(
-                name,
-                dataDirectory,
-                listenClientUrls,
-                advertiseClientUrls,
-                listenPeerUrl,
-                initialCluster,
-                joinExisting,
-                clusterToken,
-                raft,
-                api,
-                watches,
-                autoCompaction,
-                clientTls,
-                peerTls,
-                auth,
-                corsOrigins,
-                backups,
-                forceNewCluster,
-                initialClusterWait,
-                listenMetricsUrls,
-                givenUpMembers,
-                extensiveMetrics,
-                true);
-    }
-
-    /** Creates options without given-up members and without extensive metrics. */
-    public NodeOptions(
-            String name,
-            Path dataDirectory,
-            List<URI> listenClientUrls,
-            List<URI> advertiseClientUrls,
-            URI listenPeerUrl,
-            Map<String, URI> initialCluster,
-            boolean joinExisting,
-            String clusterToken,
-            RaftSettings raft,
-            EtcdApiOptions api,
-            WatchLimits watches,
-            AutoCompaction autoCompaction,
-            @Nullable TlsOptions clientTls,
-            @Nullable TlsOptions peerTls,
-            AuthOptions auth,
-            Set<String> corsOrigins,
-            @Nullable BackupSchedule backups,
-            boolean forceNewCluster,
-            Duration initialClusterWait,
-            List<URI> listenMetricsUrls) {
-        this(
-                name,
-                dataDirectory,
-                listenClientUrls,
-                advertiseClientUrls,
-                listenPeerUrl,
-                initialCluster,
-                joinExisting,
-                clusterToken,
-                raft,
-                api,
-                watches,
-                autoCompaction,
-                clientTls,
-                peerTls,
-                auth,
-                corsOrigins,
-                backups,
-                forceNewCluster,
-                initialClusterWait,
-                listenMetricsUrls,
-                Set.of(),
-                false);
-    }
-
-    /**
-     * Creates options without given-up members, metrics URLs and extensive metrics, with which a majority starts a new
-     * cluster without waiting for the other members.
-     */
-    public NodeOptions(
-            String name,
-            Path dataDirectory,
-            List<URI> listenClientUrls,
-            List<URI> advertiseClientUrls,
-            URI listenPeerUrl,
-            Map<String, URI> initialCluster,
-            boolean joinExisting,
-            String clusterToken,
-            RaftSettings raft,
-            EtcdApiOptions api,
-            WatchLimits watches,
-            AutoCompaction autoCompaction,
-            @Nullable TlsOptions clientTls,
-            @Nullable TlsOptions peerTls,
-            AuthOptions auth,
-            Set<String> corsOrigins,
-            @Nullable BackupSchedule backups,
-            boolean forceNewCluster) {
-        this(
-                name,
-                dataDirectory,
-                listenClientUrls,
-                advertiseClientUrls,
-                listenPeerUrl,
-                initialCluster,
-                joinExisting,
-                clusterToken,
-                raft,
-                api,
-                watches,
-                autoCompaction,
-                clientTls,
-                peerTls,
-                auth,
-                corsOrigins,
-                backups,
-                forceNewCluster,
-                Duration.ZERO,
-                List.of());
     }
 
     InitialCluster cluster() {
@@ -328,7 +184,7 @@ public record NodeOptions(
      * A builder for {@link NodeOptions}, whose {@link #build} method validates all settings. This class is not
      * thread-safe.
      */
-    public static final class Builder extends NodeBuilderForwards {
+    public static final class Builder {
         private final String name;
         private final Path dataDirectory;
         private List<URI> listenClientUrls = List.of(URI.create("http://localhost:2379"));
@@ -356,11 +212,6 @@ public record NodeOptions(
         private Builder(String name, Path dataDirectory) {
             this.name = name;
             this.dataDirectory = dataDirectory;
-        }
-
-        @Override
-        Builder self() {
-            return this;
         }
 
         /** Sets the URLs on which the node listens for clients. The default is {@code http://localhost:2379}. */
@@ -542,9 +393,9 @@ public record NodeOptions(
                     initialCluster.isEmpty() ? Map.of(name, listenPeerUrl) : initialCluster,
                     joinExisting,
                     clusterToken,
-                    amended(raft),
-                    amended(api),
-                    amended(watches),
+                    raft,
+                    api,
+                    watches,
                     autoCompaction,
                     clientTls,
                     peerTls,

@@ -113,7 +113,8 @@ class NodeTlsTest {
                 own,
                 new TlsOptions.Trust(authorities, null, List.of("a.clients.example"), List.of()),
                 List.of("TLSv1.2"),
-                List.of("TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"));
+                List.of("TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"),
+                null);
         try (Node node = Node.start(options()
                 .listenClientUrls(List.of(url("https", 0), url("https", 2), url("http", 2)))
                 .clientTls(tls)
@@ -137,7 +138,7 @@ class NodeTlsTest {
 
     @Test
     void selfSignedMembersFindEachOtherInPrivateDirectories() throws Exception {
-        TlsOptions automatic = new TlsOptions(null, null, null, TlsOptions.PROTOCOLS, List.of());
+        TlsOptions automatic = new TlsOptions(null, null, null, TlsOptions.PROTOCOLS, List.of(), null);
         Map<String, URI> cluster = Map.of("only", url("https", 1), "other", url("https", 3));
         try (Node one = Node.start(options()
                         .clientTls(automatic)

@@ -14,8 +14,7 @@ import java.util.List;
  *
  * @apiNote For integrations.
  */
-@SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
-public final class InProcessServer implements InProcessDoor {
+public final class InProcessServer implements AutoCloseable {
     /** The size limit for a call's metadata, which is gRPC's default for network connections. */
     private static final int METADATA_BYTES_MAX = 8_192;
 
@@ -43,7 +42,6 @@ public final class InProcessServer implements InProcessDoor {
     }
 
     /** Opens a new channel to this server. The caller must shut the channel down. */
-    @Override
     public ManagedChannel channel() {
         return InProcessChannelBuilder.forName(name)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)

@@ -217,7 +217,7 @@ final class LeaseClock {
 
     /**
      * Binds a lease to a connection, or unbinds it if the number is 0. A number below the latest is ignored: a renewal
-     * that a paused node forwards late must not bind the lease to a connection that its holder has left.
+     * that a paused node relays late must not bind the lease to a connection that its holder has left.
      */
     private void bind(int slot, long connection) {
         if (connection > 0 && slot >= connections.length) {

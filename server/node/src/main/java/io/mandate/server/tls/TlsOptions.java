@@ -49,16 +49,6 @@ public record TlsOptions(
     /** The PEM files of a certificate, followed by any intermediate certificates, and of its private key. */
     public record KeyFiles(Path certificate, Path key) {}
 
-    /** Creates options that use the same certificate for incoming and outgoing connections. */
-    public TlsOptions(
-            @Nullable Path certificate,
-            @Nullable Path key,
-            @Nullable Trust trust,
-            List<String> protocols,
-            List<String> cipherSuites) {
-        this(certificate, key, trust, protocols, cipherSuites, null);
-    }
-
     /**
      * Creates the options.
      *
@@ -83,6 +73,6 @@ public record TlsOptions(
      */
     public static TlsOptions mutual(Path certificate, Path key, Path authorities) {
         return new TlsOptions(
-                certificate, key, new Trust(authorities, null, List.of(), List.of()), PROTOCOLS, List.of());
+                certificate, key, new Trust(authorities, null, List.of(), List.of()), PROTOCOLS, List.of(), null);
     }
 }

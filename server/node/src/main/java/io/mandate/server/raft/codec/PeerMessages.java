@@ -9,7 +9,7 @@ import io.mandate.server.raft.Replica;
  * with the codes of {@link Replica.LeaderCall}, or with 0 and 31, which the transport handles itself.
  */
 public final class PeerMessages {
-    /** Forwards the writes of a follower's clients to the leader. */
+    /** The writes of a follower's clients, for the leader. */
     public static final int FORWARDED_REQUESTS = 16;
 
     /** A {@link MemberRequest} for the leader of group 0. */

@@ -60,7 +60,7 @@ final class Proposer {
         this.leaderCalls = leaderCalls;
     }
 
-    /** Proposes or forwards the queued requests, in batches. They stay queued while no leader can be reached. */
+    /** Proposes the queued requests in batches, here or at the leader. They wait while no leader can be reached. */
     void propose(RaftCore core) {
         int version = network.commonVersion();
         Keyspace keyspace = machine.keyspace();
@@ -101,7 +101,7 @@ final class Proposer {
         }
     }
 
-    /** Answers requests that another node forwards: with all outcomes at once, when the last one is complete. */
+    /** Answers requests that another node has forwarded: with all outcomes at once, when the last one is complete. */
     CompletableFuture<byte[]> proposeForwarded(byte[] request) {
         if (!leader.isSelf()) {
             return CompletableFuture.completedFuture(OutcomesCodec.notLeader());

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out a request to change the cluster's {@link Members}. Any node forwards the request to the leader of group
+ * Carries out a request to change the cluster's {@link Members}. Any node relays the request to the leader of group
  * 0, and retries if the leader changes. The leader validates it by the {@link ChangeRules} and commits it. The
  * {@link GroupReconciler} then reconfigures each group.
  *
