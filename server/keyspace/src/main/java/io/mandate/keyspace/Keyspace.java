@@ -149,7 +149,7 @@ public final class Keyspace {
     public boolean isSmall(TxnOperation read) {
         boolean isOfOneKey =
                 read instanceof TxnOperation.Range range && range.keys().isSingle();
-        return isOfOneKey || read.accept(new ReadSize(state));
+        return isOfOneKey || new ReadSize(state).isSmall(read);
     }
 
     /**

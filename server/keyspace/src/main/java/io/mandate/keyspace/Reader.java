@@ -107,7 +107,7 @@ final class Reader {
      * One attempt to read at a fixed revision. It tracks the oldest revision that any of its ranges has read, to detect
      * afterwards whether the trimmer has interfered.
      */
-    private final class Snapshot extends TxnBranches.Executor {
+    private final class Snapshot implements TxnBranches.Executor {
         private final long compactedRevision;
         private final long revision;
         private final Allowance allowance;

@@ -17,20 +17,19 @@ public final class AnswerSize {
     private AnswerSize() {}
 
     public static long of(Outcome outcome) {
-        if (outcome instanceof Outcome.Ranged ranged) {
-            return of(ranged.keyValues());
-        }
-        if (outcome instanceof Outcome.Deleted deleted) {
-            return of(deleted.previous());
-        }
-        if (outcome instanceof Outcome.Written written) {
-            return written.previous() == null ? 0 : of(written.previous());
-        }
+        return switch (outcome) {
+            case Outcome.Ranged ranged -> of(ranged.keyValues());
+            case Outcome.Deleted deleted -> of(deleted.previous());
+            case Outcome.Written written -> written.previous() == null ? 0 : of(written.previous());
+            case Outcome.Decided decided -> ofNested(decided);
+            case Outcome.Refused _, Outcome.Done _, Outcome.Granted _, Outcome.LoggedIn _ -> 0;
+        };
+    }
+
+    private static long ofNested(Outcome.Decided decided) {
         long bytes = 0;
-        if (outcome instanceof Outcome.Decided decided) {
-            for (Outcome nested : decided.outcomes()) {
-                bytes += of(nested);
-            }
+        for (Outcome nested : decided.outcomes()) {
+            bytes += of(nested);
         }
         return bytes;
     }
@@ -57,20 +56,11 @@ public final class AnswerSize {
     }
 
     private static boolean asksForKeyValues(TxnOperation operation) {
-        if (operation instanceof TxnOperation.Txn txn) {
-            return anyAsksForKeyValues(txn.success()) || anyAsksForKeyValues(txn.failure());
-        }
-        return (operation instanceof TxnOperation.Range range && !range.countOnly())
-                || (operation instanceof TxnOperation.Put put && put.previousKeyValue())
-                || (operation instanceof TxnOperation.DeleteRange delete && delete.previousKeyValues());
-    }
-
-    private static boolean anyAsksForKeyValues(List<TxnOperation> operations) {
-        for (int i = 0; i < operations.size(); i++) {
-            if (asksForKeyValues(operations.get(i))) {
-                return true;
-            }
-        }
-        return false;
+        return switch (operation) {
+            case TxnOperation.Range range -> !range.countOnly();
+            case TxnOperation.Put put -> put.previousKeyValue();
+            case TxnOperation.DeleteRange delete -> delete.previousKeyValues();
+            case TxnOperation.Txn txn -> txn.contains(AnswerSize::asksForKeyValues);
+        };
     }
 }

@@ -51,11 +51,6 @@ public record AuthChange(
                 || kind == Kind.GRANT_PERMISSION;
     }
 
-    @Override
-    public <R> R accept(Handler<R> handler) {
-        return handler.authChange(this);
-    }
-
     /** Omits the password hash. */
     @Override
     public String toString() {

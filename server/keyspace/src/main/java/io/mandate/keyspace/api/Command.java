@@ -21,60 +21,18 @@ public sealed interface Command
                 Command.RaiseRevision,
                 RestorePlan,
                 Command.FinishRestore {
-
-    <R> R accept(Handler<R> handler);
-
-    /** Whether the command may need more space. A store that is full refuses such commands, and no others. */
+    /**
+     * Whether the command may need more space. A store that is full refuses such commands, and no others. As in etcd,
+     * that includes a transaction with a put in any branch, whichever branch would be taken.
+     */
     default boolean growsData() {
         return this instanceof TxnOperation.Txn txn
-                ? WritesSpace.inAnyBranch(txn)
+                ? txn.contains(TxnOperation.Put.class::isInstance)
                 : this instanceof TxnOperation.Put || this instanceof LeaseGrant;
     }
 
-    /** Has a method for each kind of command, so that a new kind is a compile error wherever it is not handled. */
-    interface Handler<R> {
-        R put(TxnOperation.Put put);
-
-        R deleteRange(TxnOperation.DeleteRange deleteRange);
-
-        R txn(TxnOperation.Txn txn);
-
-        R compact(Compact compact);
-
-        R leaseGrant(LeaseGrant grant);
-
-        R leaseRevoke(LeaseRevoke revoke);
-
-        R leaseExpire(LeaseExpire expire);
-
-        R leaseCheckpoint(LeaseCheckpoint checkpoint);
-
-        R comparison(Comparison comparison);
-
-        R setAlarm(SetAlarm setAlarm);
-
-        R publishMember(PublishMember publishMember);
-
-        R authChange(AuthChange change);
-
-        R authFence(AuthFence fence);
-
-        R login(Login login);
-
-        R raiseRevision(RaiseRevision raise);
-
-        R beginRestore(RestorePlan restorePlan);
-
-        R finishRestore(FinishRestore finish);
-    }
-
     /** Removes the versions that were superseded at or before {@code revision}. */
-    record Compact(long revision) implements Command {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.compact(this);
-        }
-    }
+    record Compact(long revision) implements Command {}
 
     /**
      * Creates a lease.
@@ -82,20 +40,10 @@ public sealed interface Command
      * @param leaseId not 0; chosen by the client, or by the node that received the request
      * @param ttlMillis 1 or more; the etcd API has narrower bounds
      */
-    record LeaseGrant(long leaseId, long ttlMillis) implements Command {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.leaseGrant(this);
-        }
-    }
+    record LeaseGrant(long leaseId, long ttlMillis) implements Command {}
 
     /** Ends a lease and deletes its keys at one revision, in key order. */
-    record LeaseRevoke(long leaseId) implements Command {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.leaseRevoke(this);
-        }
-    }
+    record LeaseRevoke(long leaseId) implements Command {}
 
     /**
      * Ends leases whose TTL has passed; the keys of each lease are deleted at a revision of their own. The command is
@@ -105,11 +53,6 @@ public sealed interface Command
     record LeaseExpire(long leaderTerm, List<Expiry> expiries) implements Command {
         public LeaseExpire {
             expiries = List.copyOf(expiries);
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.leaseExpire(this);
         }
     }
 
@@ -121,30 +64,15 @@ public sealed interface Command
     record Expiry(long leaseId, long grantIndex) {}
 
     /** Raises or clears an alarm of one member. */
-    record SetAlarm(Alarm alarm, boolean active) implements Command {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.setAlarm(this);
-        }
-    }
+    record SetAlarm(Alarm alarm, boolean active) implements Command {}
 
     /**
      * Publishes a member's name and URLs, which replace the previous ones. Each member proposes this when it starts.
      */
-    record PublishMember(Member member) implements Command {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.publishMember(this);
-        }
-    }
+    record PublishMember(Member member) implements Command {}
 
     /** Refuses, from now on, the requests that were checked against an older {@link AuthState#version}. */
-    record AuthFence(long authVersion) implements Command {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.authFence(this);
-        }
-    }
+    record AuthFence(long authVersion) implements Command {}
 
     /**
      * Announces a new auth token to all nodes. It changes nothing in the keyspace.
@@ -153,12 +81,7 @@ public sealed interface Command
      * @param tokenHash the hash of the token, because the log must not contain the token itself
      * @param issuedMillis when the token was issued, in milliseconds since 1970
      */
-    record Login(String user, long authVersion, Bytes tokenHash, long issuedMillis) implements Command {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.login(this);
-        }
-    }
+    record Login(String user, long authVersion, Bytes tokenHash, long issuedMillis) implements Command {}
 
     /**
      * Raises the keyspace's revision to the current value of the {@link RevisionClock}, after advancing that clock past
@@ -167,22 +90,12 @@ public sealed interface Command
      * @param above the number that the revision must exceed, from 0 to {@link RevisionClock#ABOVE_MAX}
      * @param nowMicros the proposer's time since 1970
      */
-    record RaiseRevision(long above, long nowMicros) implements Command {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.raiseRevision(this);
-        }
-    }
+    record RaiseRevision(long above, long nowMicros) implements Command {}
 
     /**
      * Carries out the pending {@link RestorePlan}. It has no effect if no restore is pending.
      *
      * @param nowMicros the proposer's time since 1970
      */
-    record FinishRestore(long nowMicros) implements Command {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.finishRestore(this);
-        }
-    }
+    record FinishRestore(long nowMicros) implements Command {}
 }

@@ -9,11 +9,6 @@ public sealed interface Comparison extends Command {
     /** The random number that the steps of one comparison share. */
     long id();
 
-    @Override
-    default <R> R accept(Handler<R> handler) {
-        return handler.comparison(this);
-    }
-
     /** Each replica hashes the data that it has at this place in the log. */
     record Begin(long id) implements Comparison {}
 

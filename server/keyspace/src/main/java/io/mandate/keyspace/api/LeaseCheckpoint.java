@@ -22,9 +22,4 @@ public record LeaseCheckpoint(long leaderTerm, long clockNanos, List<Long> renew
         renewed = List.copyOf(renewed);
         ends = List.copyOf(ends);
     }
-
-    @Override
-    public <R> R accept(Handler<R> handler) {
-        return handler.leaseCheckpoint(this);
-    }
 }

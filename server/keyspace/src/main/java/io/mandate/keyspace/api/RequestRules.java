@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  *     count too
  */
 public record RequestRules(int txnOperationsMax) {
-
     /**
      * The maximum depth of nested transactions, which bounds the stack. With the default limit of operations, a request
      * reaches that limit first.
@@ -48,7 +47,7 @@ public record RequestRules(int txnOperationsMax) {
 
     /** Returns the first rule that the operation violates, if any. */
     public Optional<Violation> check(TxnOperation operation) {
-        Optional<Violation> violation = operation.accept(new Shape(txnOperationsMax, 0));
+        Optional<Violation> violation = new Shape(txnOperationsMax, 0).check(operation);
         if (violation.isEmpty()
                 && operation instanceof TxnOperation.Txn txn
                 && (Writes.conflict(txn.success()) || Writes.conflict(txn.failure()))) {
@@ -58,14 +57,17 @@ public record RequestRules(int txnOperationsMax) {
     }
 
     /** Checks each operation by itself, including nested ones. */
-    private record Shape(int operationsMax, int depth) implements TxnOperation.Handler<Optional<Violation>> {
-        @Override
-        public Optional<Violation> range(TxnOperation.Range range) {
-            return keyOf(range.keys().key());
+    private record Shape(int operationsMax, int depth) {
+        Optional<Violation> check(TxnOperation operation) {
+            return switch (operation) {
+                case TxnOperation.Range range -> keyOf(range.keys().key());
+                case TxnOperation.Put put -> put(put);
+                case TxnOperation.DeleteRange delete -> keyOf(delete.keys().key());
+                case TxnOperation.Txn txn -> txn(txn);
+            };
         }
 
-        @Override
-        public Optional<Violation> put(TxnOperation.Put put) {
+        private static Optional<Violation> put(TxnOperation.Put put) {
             if (put.key().isEmpty()) {
                 return Optional.of(Violation.KEY_NOT_PROVIDED);
             }
@@ -75,13 +77,7 @@ public record RequestRules(int txnOperationsMax) {
             return put.ignoreLease() && put.leaseId() != 0 ? Optional.of(Violation.LEASE_PROVIDED) : Optional.empty();
         }
 
-        @Override
-        public Optional<Violation> deleteRange(TxnOperation.DeleteRange deleteRange) {
-            return keyOf(deleteRange.keys().key());
-        }
-
-        @Override
-        public Optional<Violation> txn(TxnOperation.Txn txn) {
+        private Optional<Violation> txn(TxnOperation.Txn txn) {
             int widest = Math.max(
                     txn.compares().size(),
                     Math.max(txn.success().size(), txn.failure().size()));
@@ -99,7 +95,7 @@ public record RequestRules(int txnOperationsMax) {
 
         private Optional<Violation> first(List<TxnOperation> operations) {
             for (TxnOperation operation : operations) {
-                Optional<Violation> violation = operation.accept(this);
+                Optional<Violation> violation = check(operation);
                 if (violation.isPresent()) {
                     return violation;
                 }

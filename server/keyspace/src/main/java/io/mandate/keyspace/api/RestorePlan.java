@@ -136,13 +136,4 @@ public record RestorePlan(
                 ? Math.max(nowMicros, revision + RELEASED_BUMP_MIN)
                 : clockAtEnd(clock, revision, nowMicros).revisionAfterRestore(revision, nowMicros);
     }
-
-    /**
-     * Applies this plan as the command that begins the restore. The keyspace forgets the members and alarms of the lost
-     * store, and then waits for {@link Command.FinishRestore}.
-     */
-    @Override
-    public <R> R accept(Handler<R> handler) {
-        return handler.beginRestore(this);
-    }
 }

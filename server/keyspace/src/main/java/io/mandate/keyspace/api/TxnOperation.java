@@ -1,23 +1,10 @@
 package io.mandate.keyspace.api;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /** An operation in a branch of a transaction: a range, a put, a delete, or a nested transaction. */
 public sealed interface TxnOperation {
-
-    <R> R accept(Handler<R> handler);
-
-    /** Has a method for each kind of operation, so that a new kind is a compile error wherever it is not handled. */
-    interface Handler<R> {
-        R range(Range range);
-
-        R put(Put put);
-
-        R deleteRange(DeleteRange deleteRange);
-
-        R txn(Txn txn);
-    }
-
     /**
      * Reads keys.
      *
@@ -39,7 +26,6 @@ public sealed interface TxnOperation {
             long minCreateRevision,
             long maxCreateRevision)
             implements TxnOperation {
-
         /** The sort order. With {@code NONE}, a sort target other than the key still sorts in ascending order. */
         public enum SortOrder {
             NONE,
@@ -60,11 +46,6 @@ public sealed interface TxnOperation {
         public static Range latest(KeyRange keys) {
             return new Range(keys, 0, 0, SortOrder.NONE, SortTarget.KEY, false, false, 0, 0, 0, 0);
         }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.range(this);
-        }
     }
 
     /**
@@ -77,35 +58,14 @@ public sealed interface TxnOperation {
      */
     record Put(Bytes key, Bytes value, long leaseId, boolean previousKeyValue, boolean ignoreValue, boolean ignoreLease)
             implements TxnOperation, Command {
-
         /** A put without a lease, which does not return the previous key-value. */
         public static Put of(Bytes key, Bytes value) {
             return new Put(key, value, 0, false, false, false);
         }
-
-        @Override
-        public <R> R accept(TxnOperation.Handler<R> handler) {
-            return handler.put(this);
-        }
-
-        @Override
-        public <R> R accept(Command.Handler<R> handler) {
-            return handler.put(this);
-        }
     }
 
     /** Deletes keys, all at one revision. */
-    record DeleteRange(KeyRange keys, boolean previousKeyValues) implements TxnOperation, Command {
-        @Override
-        public <R> R accept(TxnOperation.Handler<R> handler) {
-            return handler.deleteRange(this);
-        }
-
-        @Override
-        public <R> R accept(Command.Handler<R> handler) {
-            return handler.deleteRange(this);
-        }
-    }
+    record DeleteRange(KeyRange keys, boolean previousKeyValues) implements TxnOperation, Command {}
 
     /**
      * Executes {@code success} if every compare holds before the transaction, otherwise {@code failure}, at one
@@ -113,7 +73,6 @@ public sealed interface TxnOperation {
      */
     record Txn(List<Compare> compares, List<TxnOperation> success, List<TxnOperation> failure)
             implements TxnOperation, Command {
-
         public Txn {
             compares = List.copyOf(compares);
             success = List.copyOf(success);
@@ -122,17 +81,21 @@ public sealed interface TxnOperation {
 
         /** Whether no branch writes, at any depth. */
         public boolean isReadOnly() {
-            return ReadOnly.all(success) && ReadOnly.all(failure);
+            return !contains(operation -> !(operation instanceof Range));
         }
 
-        @Override
-        public <R> R accept(TxnOperation.Handler<R> handler) {
-            return handler.txn(this);
+        /** Whether any range, put or delete, in any branch and at any depth, passes the test. */
+        boolean contains(Predicate<TxnOperation> wanted) {
+            return contains(success, wanted) || contains(failure, wanted);
         }
 
-        @Override
-        public <R> R accept(Command.Handler<R> handler) {
-            return handler.txn(this);
+        private static boolean contains(List<TxnOperation> branch, Predicate<TxnOperation> wanted) {
+            for (TxnOperation operation : branch) {
+                if (operation instanceof Txn nested ? nested.contains(wanted) : wanted.test(operation)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 }

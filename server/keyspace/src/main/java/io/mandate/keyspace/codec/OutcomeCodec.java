@@ -55,39 +55,44 @@ public final class OutcomeCodec {
     }
 
     public static void write(Outcome outcome, Sink sink) {
-        if (outcome instanceof Outcome.Refused refused) {
-            start(sink, REFUSED, outcome);
-            sink.choice(refused.reason());
-        } else if (outcome instanceof Outcome.Ranged ranged) {
-            start(sink, RANGED, outcome);
-            sink.list(ranged.keyValues(), OutcomeCodec::keyValue);
-            sink.number(ranged.count());
-            sink.octet(ranged.more() ? 1 : 0);
-        } else if (outcome instanceof Outcome.Written written) {
-            KeyValue previous = written.previous();
-            start(sink, previous == null ? WRITTEN : WRITTEN_OVER, outcome);
-            if (previous != null) {
-                keyValue(previous, sink);
+        switch (outcome) {
+            case Outcome.Refused refused -> {
+                start(sink, REFUSED, outcome);
+                sink.choice(refused.reason());
             }
-        } else if (outcome instanceof Outcome.Deleted deleted) {
-            start(sink, DELETED, outcome);
-            sink.number(deleted.count());
-            sink.list(deleted.previous(), OutcomeCodec::keyValue);
-        } else if (outcome instanceof Outcome.Decided decided) {
-            start(sink, DECIDED, outcome);
-            sink.octet(decided.succeeded() ? 1 : 0);
-            sink.list(decided.outcomes(), OutcomeCodec::write);
-        } else if (outcome instanceof Outcome.Done) {
-            start(sink, DONE, outcome);
-        } else if (outcome instanceof Outcome.Granted granted) {
-            start(sink, GRANTED, outcome);
-            sink.number(granted.leaseId());
-            sink.number(granted.ttlMillis());
-        } else if (outcome instanceof Outcome.LoggedIn loggedIn) {
-            start(sink, LOGGED_IN, outcome);
-            AuthCodec.login(loggedIn.login(), sink);
-        } else {
-            throw new AssertionError("no encoding for " + outcome.getClass());
+            case Outcome.Ranged ranged -> {
+                start(sink, RANGED, outcome);
+                sink.list(ranged.keyValues(), OutcomeCodec::keyValue);
+                sink.number(ranged.count());
+                sink.flag(ranged.more());
+            }
+            case Outcome.Written written -> {
+                KeyValue previous = written.previous();
+                start(sink, previous == null ? WRITTEN : WRITTEN_OVER, outcome);
+                if (previous != null) {
+                    keyValue(previous, sink);
+                }
+            }
+            case Outcome.Deleted deleted -> {
+                start(sink, DELETED, outcome);
+                sink.number(deleted.count());
+                sink.list(deleted.previous(), OutcomeCodec::keyValue);
+            }
+            case Outcome.Decided decided -> {
+                start(sink, DECIDED, outcome);
+                sink.flag(decided.succeeded());
+                sink.list(decided.outcomes(), OutcomeCodec::write);
+            }
+            case Outcome.Done _ -> start(sink, DONE, outcome);
+            case Outcome.Granted granted -> {
+                start(sink, GRANTED, outcome);
+                sink.number(granted.leaseId());
+                sink.number(granted.ttlMillis());
+            }
+            case Outcome.LoggedIn loggedIn -> {
+                start(sink, LOGGED_IN, outcome);
+                AuthCodec.login(loggedIn.login(), sink);
+            }
         }
     }
 

@@ -90,7 +90,7 @@ public final class RequestCodec {
         Request.RequestId id = request.id();
         long owner = id == null ? 0 : id.owner();
         boolean checked = request.authVersion() != Request.UNCHECKED;
-        sink.octet(request.command().accept(Tags.OF_COMMAND)
+        sink.octet(Tags.of(request.command())
                 | (id == null ? 0 : WITH_ID)
                 | (owner == 0 ? 0 : WITH_OWNER)
                 | (checked ? CHECKED : 0));
@@ -104,7 +104,44 @@ public final class RequestCodec {
         if (checked) {
             sink.number(request.authVersion());
         }
-        request.command().accept(new CommandWriter(sink));
+        command(request.command(), sink);
+    }
+
+    /** Writes a command, without its tag. */
+    private static void command(Command command, Sink sink) {
+        switch (command) {
+            case TxnOperation.Put put -> put(put, sink);
+            case TxnOperation.DeleteRange(KeyRange keys, boolean previousKeyValues) -> {
+                keys(keys, sink);
+                sink.flag(previousKeyValues);
+            }
+            case TxnOperation.Txn txn -> txn(txn, sink);
+            case Command.Compact(long revision) -> sink.number(revision);
+            case Command.LeaseGrant(long leaseId, long ttlMillis) -> numbers(leaseId, ttlMillis, sink);
+            case Command.LeaseRevoke(long leaseId) -> sink.number(leaseId);
+            case Command.LeaseExpire(long leaderTerm, List<Command.Expiry> expiries) -> {
+                sink.number(leaderTerm);
+                sink.list(expiries, (expiry, each) -> numbers(expiry.leaseId(), expiry.grantIndex(), each));
+            }
+            case LeaseCheckpoint checkpoint -> UpkeepCodec.checkpoint(checkpoint, sink);
+            case Comparison comparison -> UpkeepCodec.comparison(comparison, sink);
+            case Command.SetAlarm(Alarm alarm, boolean active) -> {
+                alarm(alarm, sink);
+                sink.flag(active);
+            }
+            case Command.PublishMember(Member member) -> member(member, sink);
+            case AuthChange change -> AuthCodec.change(change, sink);
+            case Command.AuthFence(long authVersion) -> sink.number(authVersion);
+            case Command.Login login -> AuthCodec.login(login, sink);
+            case Command.RaiseRevision(long above, long nowMicros) -> numbers(above, nowMicros, sink);
+            case RestorePlan restorePlan -> restorePlan(restorePlan, sink);
+            case Command.FinishRestore(long nowMicros) -> sink.number(nowMicros);
+        }
+    }
+
+    private static void numbers(long first, long second, Sink sink) {
+        sink.number(first);
+        sink.number(second);
     }
 
     private static Command command(int tag, Source in) {
@@ -129,6 +166,20 @@ public final class RequestCodec {
             case Tags.FINISH_RESTORE -> new Command.FinishRestore(in.number());
             default -> throw in.malformed("no command has tag " + tag);
         };
+    }
+
+    /** Writes an operation of a transaction, with its tag. */
+    private static void operation(TxnOperation operation, Sink sink) {
+        switch (operation) {
+            case TxnOperation.Range range -> {
+                sink.octet(Tags.RANGE);
+                range(range, sink);
+            }
+            case Command command -> {
+                sink.octet(Tags.of(command));
+                command(command, sink);
+            }
+        }
     }
 
     private static TxnOperation operation(Source in) {
@@ -196,6 +247,12 @@ public final class RequestCodec {
 
     private static TxnOperation.DeleteRange deleteRange(Source in) {
         return new TxnOperation.DeleteRange(keys(in), in.flag());
+    }
+
+    private static void txn(TxnOperation.Txn txn, Sink sink) {
+        sink.list(txn.compares(), RequestCodec::compare);
+        sink.list(txn.success(), RequestCodec::operation);
+        sink.list(txn.failure(), RequestCodec::operation);
     }
 
     private static TxnOperation.Txn txn(Source in) {
@@ -268,150 +325,5 @@ public final class RequestCodec {
         String name = in.text();
         List<String> peerUrls = in.list(Source::text);
         return new Member(id, name, peerUrls, in.list(Source::text));
-    }
-
-    /** Writes an operation of a transaction, with its tag. */
-    private record OperationWriter(Sink sink) implements TxnOperation.Handler<Boolean> {
-        @Override
-        public Boolean range(TxnOperation.Range range) {
-            sink.octet(Tags.RANGE);
-            RequestCodec.range(range, sink);
-            return true;
-        }
-
-        @Override
-        public Boolean put(TxnOperation.Put put) {
-            sink.octet(Tags.PUT);
-            RequestCodec.put(put, sink);
-            return true;
-        }
-
-        @Override
-        public Boolean deleteRange(TxnOperation.DeleteRange deleteRange) {
-            sink.octet(Tags.DELETE_RANGE);
-            return new CommandWriter(sink).deleteRange(deleteRange);
-        }
-
-        @Override
-        public Boolean txn(TxnOperation.Txn txn) {
-            sink.octet(Tags.TXN);
-            return new CommandWriter(sink).txn(txn);
-        }
-    }
-
-    /** Writes a command, without its tag. */
-    private record CommandWriter(Sink sink) implements Command.Handler<Boolean> {
-        @Override
-        public Boolean put(TxnOperation.Put put) {
-            RequestCodec.put(put, sink);
-            return true;
-        }
-
-        @Override
-        public Boolean deleteRange(TxnOperation.DeleteRange deleteRange) {
-            keys(deleteRange.keys(), sink);
-            sink.octet(deleteRange.previousKeyValues() ? 1 : 0);
-            return true;
-        }
-
-        @Override
-        public Boolean txn(TxnOperation.Txn txn) {
-            OperationWriter operations = new OperationWriter(sink);
-            sink.list(txn.compares(), RequestCodec::compare);
-            sink.list(txn.success(), (operation, each) -> operation.accept(operations));
-            sink.list(txn.failure(), (operation, each) -> operation.accept(operations));
-            return true;
-        }
-
-        @Override
-        public Boolean compact(Command.Compact compact) {
-            sink.number(compact.revision());
-            return true;
-        }
-
-        @Override
-        public Boolean leaseGrant(Command.LeaseGrant grant) {
-            sink.number(grant.leaseId());
-            sink.number(grant.ttlMillis());
-            return true;
-        }
-
-        @Override
-        public Boolean leaseRevoke(Command.LeaseRevoke revoke) {
-            sink.number(revoke.leaseId());
-            return true;
-        }
-
-        @Override
-        public Boolean leaseExpire(Command.LeaseExpire expire) {
-            sink.number(expire.leaderTerm());
-            sink.list(expire.expiries(), (expiry, each) -> {
-                each.number(expiry.leaseId());
-                each.number(expiry.grantIndex());
-            });
-            return true;
-        }
-
-        @Override
-        public Boolean leaseCheckpoint(LeaseCheckpoint checkpoint) {
-            UpkeepCodec.checkpoint(checkpoint, sink);
-            return true;
-        }
-
-        @Override
-        public Boolean comparison(Comparison comparison) {
-            UpkeepCodec.comparison(comparison, sink);
-            return true;
-        }
-
-        @Override
-        public Boolean setAlarm(Command.SetAlarm setAlarm) {
-            alarm(setAlarm.alarm(), sink);
-            sink.octet(setAlarm.active() ? 1 : 0);
-            return true;
-        }
-
-        @Override
-        public Boolean publishMember(Command.PublishMember publishMember) {
-            member(publishMember.member(), sink);
-            return true;
-        }
-
-        @Override
-        public Boolean authChange(AuthChange change) {
-            AuthCodec.change(change, sink);
-            return true;
-        }
-
-        @Override
-        public Boolean authFence(Command.AuthFence fence) {
-            sink.number(fence.authVersion());
-            return true;
-        }
-
-        @Override
-        public Boolean login(Command.Login login) {
-            AuthCodec.login(login, sink);
-            return true;
-        }
-
-        @Override
-        public Boolean raiseRevision(Command.RaiseRevision raise) {
-            sink.number(raise.above());
-            sink.number(raise.nowMicros());
-            return true;
-        }
-
-        @Override
-        public Boolean beginRestore(RestorePlan restorePlan) {
-            restorePlan(restorePlan, sink);
-            return true;
-        }
-
-        @Override
-        public Boolean finishRestore(Command.FinishRestore finish) {
-            sink.number(finish.nowMicros());
-            return true;
-        }
     }
 }

@@ -8,7 +8,7 @@ import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.TxnOperation;
 
 /** The numbers by which the encoding of a request names commands and operations. They must stay below 32. */
-final class Tags implements Command.Handler<Integer> {
+final class Tags {
     static final int RANGE = 1;
     static final int PUT = 2;
     static final int DELETE_RANGE = 3;
@@ -28,92 +28,27 @@ final class Tags implements Command.Handler<Integer> {
     static final int COMPARISON = 17;
     static final int RAISE_REVISION = 18;
 
-    static final Command.Handler<Integer> OF_COMMAND = new Tags();
-
     private Tags() {}
 
-    @Override
-    public Integer put(TxnOperation.Put put) {
-        return PUT;
-    }
-
-    @Override
-    public Integer deleteRange(TxnOperation.DeleteRange deleteRange) {
-        return DELETE_RANGE;
-    }
-
-    @Override
-    public Integer txn(TxnOperation.Txn txn) {
-        return TXN;
-    }
-
-    @Override
-    public Integer compact(Command.Compact compact) {
-        return COMPACT;
-    }
-
-    @Override
-    public Integer leaseGrant(Command.LeaseGrant grant) {
-        return LEASE_GRANT;
-    }
-
-    @Override
-    public Integer leaseRevoke(Command.LeaseRevoke revoke) {
-        return LEASE_REVOKE;
-    }
-
-    @Override
-    public Integer leaseExpire(Command.LeaseExpire expire) {
-        return LEASE_EXPIRE;
-    }
-
-    @Override
-    public Integer leaseCheckpoint(LeaseCheckpoint checkpoint) {
-        return LEASE_CHECKPOINT;
-    }
-
-    @Override
-    public Integer comparison(Comparison comparison) {
-        return COMPARISON;
-    }
-
-    @Override
-    public Integer setAlarm(Command.SetAlarm setAlarm) {
-        return SET_ALARM;
-    }
-
-    @Override
-    public Integer publishMember(Command.PublishMember publishMember) {
-        return PUBLISH_MEMBER;
-    }
-
-    @Override
-    public Integer authChange(AuthChange change) {
-        return AUTH_CHANGE;
-    }
-
-    @Override
-    public Integer authFence(Command.AuthFence fence) {
-        return AUTH_FENCE;
-    }
-
-    @Override
-    public Integer login(Command.Login login) {
-        return LOGIN;
-    }
-
-    @Override
-    public Integer raiseRevision(Command.RaiseRevision raise) {
-        return RAISE_REVISION;
-    }
-
-    @Override
-    public Integer beginRestore(RestorePlan restorePlan) {
-        return BEGIN_RESTORE;
-    }
-
-    @Override
-    public Integer finishRestore(Command.FinishRestore finish) {
-        return FINISH_RESTORE;
+    static int of(Command command) {
+        return switch (command) {
+            case TxnOperation.Put _ -> PUT;
+            case TxnOperation.DeleteRange _ -> DELETE_RANGE;
+            case TxnOperation.Txn _ -> TXN;
+            case Command.Compact _ -> COMPACT;
+            case Command.LeaseGrant _ -> LEASE_GRANT;
+            case Command.LeaseRevoke _ -> LEASE_REVOKE;
+            case Command.LeaseExpire _ -> LEASE_EXPIRE;
+            case LeaseCheckpoint _ -> LEASE_CHECKPOINT;
+            case Comparison _ -> COMPARISON;
+            case Command.SetAlarm _ -> SET_ALARM;
+            case Command.PublishMember _ -> PUBLISH_MEMBER;
+            case AuthChange _ -> AUTH_CHANGE;
+            case Command.AuthFence _ -> AUTH_FENCE;
+            case Command.Login _ -> LOGIN;
+            case Command.RaiseRevision _ -> RAISE_REVISION;
+            case RestorePlan _ -> BEGIN_RESTORE;
+            case Command.FinishRestore _ -> FINISH_RESTORE;
+        };
     }
 }

@@ -10,7 +10,7 @@ import io.mandate.keyspace.api.TxnOperation;
  * Estimates the size of the response to a write without executing the write. Ranges in a transaction are measured on
  * the present state, without the transaction's own changes. Used only by the thread that applies commands.
  */
-public final class AnswerForecast extends TxnBranches.Executor {
+public final class AnswerForecast implements TxnBranches.Executor {
     private final State state;
     private final Allowance allowance;
 
@@ -26,11 +26,13 @@ public final class AnswerForecast extends TxnBranches.Executor {
             return false;
         }
         AnswerForecast forecast = new AnswerForecast(state, bytesMax);
-        if (operation instanceof TxnOperation.Txn txn) {
-            TxnBranches.of(txn, compare -> Evaluation.holds(state, compare, state.revision()))
-                    .execute(forecast);
-        } else {
-            operation.accept(forecast);
+        switch (operation) {
+            case TxnOperation.Range range -> forecast.range(range);
+            case TxnOperation.Put put -> forecast.put(put);
+            case TxnOperation.DeleteRange delete -> forecast.deleteRange(delete);
+            case TxnOperation.Txn txn ->
+                TxnBranches.of(txn, compare -> Evaluation.holds(state, compare, state.revision()))
+                        .execute(forecast);
         }
         return forecast.allowance.isExceeded();
     }

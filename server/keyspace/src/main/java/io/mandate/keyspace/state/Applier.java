@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Executes committed commands on the {@link State} of a keyspace, and returns their outcomes. Used only by the thread
  * that applies commands.
  */
-public final class Applier implements Command.Handler<Applied> {
+public final class Applier {
     private final State state;
 
     // The following fields describe the request that is being applied.
@@ -70,10 +70,10 @@ public final class Applier implements Command.Handler<Applied> {
         if (id == null) {
             if (rules.isAwaited()) {
                 allowance = Allowance.building(bytesMax);
-                return lostIf(request.command().accept(this), allowance.isExceeded());
+                return lostIf(execute(request.command()), allowance.isExceeded());
             }
             allowance = rules.isReplicated() ? Allowance.measuring(bytesMax) : Allowance.none();
-            return request.command().accept(this);
+            return execute(request.command());
         }
         if (state.leases.get(id.sessionId()) == null) {
             return refused(Reason.LEASE_NOT_FOUND);
@@ -105,7 +105,7 @@ public final class Applier implements Command.Handler<Applied> {
 
     private Applied applyAndKeep(Request request, Request.RequestId id, AnswerRules rules, long bytesMax) {
         allowance = Allowance.building(bytesMax);
-        Applied applied = request.command().accept(this);
+        Applied applied = execute(request.command());
         boolean comesBack = allowance.isExceeded() && !request.answerBound().isLast();
         if (!comesBack) {
             keep(id, applied.outcome(), rules);
@@ -119,7 +119,7 @@ public final class Applier implements Command.Handler<Applied> {
      */
     private Applied applyAndKeepUnbounded(Request request, Request.RequestId id, AnswerRules rules) {
         allowance = Allowance.encoding(state.sessions.bytesMax(rules));
-        Applied applied = lostIf(request.command().accept(this), allowance.isExceeded());
+        Applied applied = lostIf(execute(request.command()), allowance.isExceeded());
         keep(id, applied.outcome(), rules);
         return lostIf(applied, rules.isAwaited() && AnswerSize.of(applied.outcome()) > rules.bytesMax());
     }
@@ -137,8 +137,30 @@ public final class Applier implements Command.Handler<Applied> {
         return applied.withOutcome(new Outcome.Refused(state.revision(), Reason.ANSWER_LOST));
     }
 
-    @Override
-    public Applied put(TxnOperation.Put put) {
+    private Applied execute(Command command) {
+        return switch (command) {
+            case TxnOperation.Put put -> put(put);
+            case TxnOperation.DeleteRange deleteRange -> deleteRange(deleteRange);
+            case TxnOperation.Txn txn -> txn(txn);
+            case Command.Compact compact -> compact(compact);
+            case Command.LeaseGrant grant -> leaseGrant(grant);
+            case Command.LeaseRevoke revoke -> leaseRevoke(revoke);
+            case Command.LeaseExpire expire -> leaseExpire(expire);
+            case LeaseCheckpoint checkpoint -> leaseCheckpoint(checkpoint);
+            case Comparison _ -> done();
+            case Command.SetAlarm setAlarm -> setAlarm(setAlarm);
+            case Command.PublishMember(Member member) -> publishMember(member);
+            case AuthChange change -> authChange(change);
+            case Command.AuthFence(long authVersion) -> authFence(authVersion);
+            case Command.Login login ->
+                new Applied(new Outcome.LoggedIn(state.revision(), login), List.of(), List.of());
+            case Command.RaiseRevision raise -> raiseRevision(raise);
+            case RestorePlan restorePlan -> beginRestore(restorePlan);
+            case Command.FinishRestore finish -> finishRestore(finish);
+        };
+    }
+
+    private Applied put(TxnOperation.Put put) {
         Reason reason = alarmAgainst(put);
         if (reason == null && isLeaseMissing(put)) {
             reason = Reason.LEASE_NOT_FOUND;
@@ -150,8 +172,7 @@ public final class Applier implements Command.Handler<Applied> {
         return finish(draft, draft.put(put));
     }
 
-    @Override
-    public Applied deleteRange(TxnOperation.DeleteRange deleteRange) {
+    private Applied deleteRange(TxnOperation.DeleteRange deleteRange) {
         Reason reason = alarmAgainst(deleteRange);
         if (reason != null) {
             return refused(reason);
@@ -165,8 +186,7 @@ public final class Applier implements Command.Handler<Applied> {
      * them. After these checks only a request whose answer is too large, or that violates {@link RequestRules}, can be
      * refused during its execution; its changes are undone.
      */
-    @Override
-    public Applied txn(TxnOperation.Txn txn) {
+    private Applied txn(TxnOperation.Txn txn) {
         Reason reason = alarmAgainst(txn);
         if (reason != null) {
             return refused(reason);
@@ -184,8 +204,7 @@ public final class Applier implements Command.Handler<Applied> {
         return finish(draft, branches.execute(draft));
     }
 
-    @Override
-    public Applied compact(Command.Compact compact) {
+    private Applied compact(Command.Compact compact) {
         Reason reason = alarmAgainst(compact);
         if (reason == null && compact.revision() <= state.compactedRevision()) {
             reason = Reason.REVISION_COMPACTED;
@@ -200,8 +219,7 @@ public final class Applier implements Command.Handler<Applied> {
         return done();
     }
 
-    @Override
-    public Applied leaseGrant(Command.LeaseGrant grant) {
+    private Applied leaseGrant(Command.LeaseGrant grant) {
         Reason reason = alarmAgainst(grant);
         if (reason == null && state.leases.get(grant.leaseId()) != null) {
             reason = Reason.LEASE_EXISTS;
@@ -218,8 +236,7 @@ public final class Applier implements Command.Handler<Applied> {
                 List.of(new Applied.LeaseStarted(lease.toLease())));
     }
 
-    @Override
-    public Applied leaseRevoke(Command.LeaseRevoke revoke) {
+    private Applied leaseRevoke(Command.LeaseRevoke revoke) {
         Reason reason = alarmAgainst(revoke);
         LeaseEntry lease = state.leases.get(revoke.leaseId());
         if (reason != null) {
@@ -232,8 +249,7 @@ public final class Applier implements Command.Handler<Applied> {
         return changed(new Outcome.Done(state.revision()), List.of(new Applied.LeaseEnded(revoke.leaseId())));
     }
 
-    @Override
-    public Applied leaseExpire(Command.LeaseExpire expire) {
+    private Applied leaseExpire(Command.LeaseExpire expire) {
         Reason reason = alarmAgainst(expire);
         if (reason == null && expire.leaderTerm() != term) {
             reason = Reason.STALE_TERM;
@@ -253,8 +269,7 @@ public final class Applier implements Command.Handler<Applied> {
     }
 
     /** Applies a lease checkpoint. It is applied even during an alarm, because renewals may be waiting for it. */
-    @Override
-    public Applied leaseCheckpoint(LeaseCheckpoint checkpoint) {
+    private Applied leaseCheckpoint(LeaseCheckpoint checkpoint) {
         if (checkpoint.leaderTerm() != term || checkpoint.clockNanos() <= state.leaseClockNanos()) {
             return refused(Reason.STALE_TERM);
         }
@@ -263,13 +278,7 @@ public final class Applier implements Command.Handler<Applied> {
         return done();
     }
 
-    @Override
-    public Applied comparison(Comparison comparison) {
-        return done();
-    }
-
-    @Override
-    public Applied setAlarm(Command.SetAlarm setAlarm) {
+    private Applied setAlarm(Command.SetAlarm setAlarm) {
         List<Alarm> alarms = new ArrayList<>(state.alarms());
         alarms.remove(setAlarm.alarm());
         if (setAlarm.active()) {
@@ -280,9 +289,7 @@ public final class Applier implements Command.Handler<Applied> {
         return done();
     }
 
-    @Override
-    public Applied publishMember(Command.PublishMember publishMember) {
-        Member member = publishMember.member();
+    private Applied publishMember(Member member) {
         List<Member> members = new ArrayList<>(state.members());
         members.removeIf(known -> known.id() == member.id());
         members.add(member);
@@ -291,8 +298,7 @@ public final class Applier implements Command.Handler<Applied> {
         return done();
     }
 
-    @Override
-    public Applied authChange(AuthChange change) {
+    private Applied authChange(AuthChange change) {
         AuthDraft draft = new AuthDraft(state.auth());
         Reason reason = draft.apply(change);
         if (reason != null) {
@@ -305,19 +311,12 @@ public final class Applier implements Command.Handler<Applied> {
         return done();
     }
 
-    @Override
-    public Applied authFence(Command.AuthFence fence) {
-        state.authFence(Math.max(state.authFence(), fence.authVersion()));
+    private Applied authFence(long authVersion) {
+        state.authFence(Math.max(state.authFence(), authVersion));
         return done();
     }
 
-    @Override
-    public Applied login(Command.Login login) {
-        return new Applied(new Outcome.LoggedIn(state.revision(), login), List.of(), List.of());
-    }
-
-    @Override
-    public Applied raiseRevision(Command.RaiseRevision raise) {
+    private Applied raiseRevision(Command.RaiseRevision raise) {
         Reason reason = alarmAgainst(raise);
         if (reason != null) {
             return refused(reason);
@@ -329,8 +328,8 @@ public final class Applier implements Command.Handler<Applied> {
         return done();
     }
 
-    @Override
-    public Applied beginRestore(RestorePlan restorePlan) {
+    /** Forgets the members and alarms of the lost store, and then waits for {@link Command.FinishRestore}. */
+    private Applied beginRestore(RestorePlan restorePlan) {
         state.revisionClock(restorePlan.clockAtBegin(state.revisionClock(), state.revision()));
         state.members(List.of());
         state.alarms(List.of());
@@ -344,8 +343,7 @@ public final class Applier implements Command.Handler<Applied> {
      * Carries out the pending restore plan. It raises the revision before it ends the leases, so that a watcher that
      * resumes at a revision of the lost store sees the deletion of their keys.
      */
-    @Override
-    public Applied finishRestore(Command.FinishRestore finish) {
+    private Applied finishRestore(Command.FinishRestore finish) {
         RestorePlan restorePlan = state.restorePlan();
         if (restorePlan == null) {
             return done();

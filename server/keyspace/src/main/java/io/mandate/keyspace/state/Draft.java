@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  *
  * <p>There is no separate undo log: a change is stored only as its version in the index and in the history.
  */
-final class Draft extends TxnBranches.Executor {
+final class Draft implements TxnBranches.Executor {
     /**
      * A delete of more than an eighth of all keys scans the whole index, because scanning a key costs about an eighth
      * of a lookup.

@@ -4,13 +4,12 @@ import io.mandate.keyspace.api.Compare;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.index.Version;
-import java.util.List;
 
 /**
  * Decides whether a read is small, by counting the keys that it would examine and the bytes of their values. Counting
  * stops at the limit, so the decision is cheap even for a huge range.
  */
-public final class ReadSize implements TxnOperation.Handler<Boolean> {
+public final class ReadSize {
     private static final int KEYS_MAX = 256;
     private static final int BYTES_MAX = 64 << 10;
 
@@ -22,21 +21,16 @@ public final class ReadSize implements TxnOperation.Handler<Boolean> {
         this.state = state;
     }
 
-    /** Returns false for a range that names a revision: it may have to skip any number of newer versions. */
-    @Override
-    public Boolean range(TxnOperation.Range range) {
-        return range.revision() <= 0 && staysSmall(range.keys());
-    }
-
-    @Override
-    public Boolean txn(TxnOperation.Txn txn) {
-        return txn.compares().stream().map(Compare::keys).allMatch(this::staysSmall)
-                && staySmall(txn.success())
-                && staySmall(txn.failure());
-    }
-
-    private boolean staySmall(List<TxnOperation> operations) {
-        return operations.stream().allMatch(operation -> operation.accept(this));
+    /** A range that names a revision is not small: it may have to skip any number of newer versions. */
+    public boolean isSmall(TxnOperation operation) {
+        return switch (operation) {
+            case TxnOperation.Range range -> range.revision() <= 0 && staysSmall(range.keys());
+            case TxnOperation.Txn txn ->
+                txn.compares().stream().map(Compare::keys).allMatch(this::staysSmall)
+                        && txn.success().stream().allMatch(this::isSmall)
+                        && txn.failure().stream().allMatch(this::isSmall);
+            case TxnOperation.Put _, TxnOperation.DeleteRange _ -> false;
+        };
     }
 
     private boolean staysSmall(KeyRange range) {
@@ -48,15 +42,5 @@ public final class ReadSize implements TxnOperation.Handler<Boolean> {
             }
         }
         return true;
-    }
-
-    @Override
-    public Boolean put(TxnOperation.Put put) {
-        return false;
-    }
-
-    @Override
-    public Boolean deleteRange(TxnOperation.DeleteRange deleteRange) {
-        return false;
     }
 }

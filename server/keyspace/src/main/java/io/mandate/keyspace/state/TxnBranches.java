@@ -63,9 +63,12 @@ public final class TxnBranches {
         List<Outcome> outcomes = new ArrayList<>(operations.size());
         int child = 0;
         for (TxnOperation operation : operations) {
-            Outcome outcome = operation instanceof TxnOperation.Txn
-                    ? nested.get(child++).execute(executor)
-                    : operation.accept(executor);
+            Outcome outcome = switch (operation) {
+                case TxnOperation.Range range -> executor.range(range);
+                case TxnOperation.Put put -> executor.put(put);
+                case TxnOperation.DeleteRange delete -> executor.deleteRange(delete);
+                case TxnOperation.Txn _ -> nested.get(child++).execute(executor);
+            };
             if (outcome instanceof Outcome.Refused) {
                 return outcome;
             }
@@ -80,14 +83,14 @@ public final class TxnBranches {
     }
 
     /** Executes the operations other than transactions. */
-    public abstract static class Executor implements TxnOperation.Handler<Outcome> {
+    public interface Executor {
         /** The revision of the next outcome, which increases by one with the transaction's first change. */
-        public abstract long revision();
+        long revision();
 
-        /** Not called: the branches of nested transactions are decided in advance. */
-        @Override
-        public final Outcome txn(TxnOperation.Txn txn) {
-            throw new AssertionError("nested transactions are executed by their branches");
-        }
+        Outcome range(TxnOperation.Range range);
+
+        Outcome put(TxnOperation.Put put);
+
+        Outcome deleteRange(TxnOperation.DeleteRange deleteRange);
     }
 }

@@ -24,7 +24,20 @@ public final class ApplyMeters {
     /** etcd's threshold of its warning for a slow apply. */
     private static final long SLOW_NANOS = 100_000_000;
 
-    private static final Command.Handler<String> ETCD_OPERATION_NAME = new EtcdOperationName();
+    private static final List<String> ETCD_OPERATIONS = List.of(
+            "Put",
+            "DeleteRange",
+            "Txn",
+            "Compaction",
+            "LeaseGrant",
+            "LeaseRevoke",
+            "LeaseCheckpoint",
+            "HashKV",
+            "Alarm",
+            "ClusterMemberAttrSet",
+            "AuthChange",
+            "Authenticate",
+            "Recovery");
 
     /** A kind of command, and whether it succeeded. */
     public record CommandKind(String operation, boolean success) {}
@@ -42,7 +55,7 @@ public final class ApplyMeters {
     public ApplyMeters() {}
 
     private static Map<String, Histogram> histogramsByOperation() {
-        return EtcdOperationName.ALL.stream()
+        return ETCD_OPERATIONS.stream()
                 .collect(Collectors.toMap(operation -> operation, operation -> Histogram.exponential(0.0001, 2, 20)));
     }
 
@@ -51,8 +64,7 @@ public final class ApplyMeters {
             slow.increment();
         }
         Map<String, Histogram> durations = applied.outcome() instanceof Outcome.Refused ? refused : succeeded;
-        Objects.requireNonNull(durations.get(command.accept(ETCD_OPERATION_NAME)))
-                .observeNanos(nanos);
+        Objects.requireNonNull(durations.get(etcdOperation(command))).observeNanos(nanos);
         if (!isRepeated(applied)) {
             operations.add(applied.outcome());
         }
@@ -127,106 +139,22 @@ public final class ApplyMeters {
         return all;
     }
 
-    private static final class EtcdOperationName implements Command.Handler<String> {
-        static final List<String> ALL = List.of(
-                "Put",
-                "DeleteRange",
-                "Txn",
-                "Compaction",
-                "LeaseGrant",
-                "LeaseRevoke",
-                "LeaseCheckpoint",
-                "HashKV",
-                "Alarm",
-                "ClusterMemberAttrSet",
-                "AuthChange",
-                "Authenticate",
-                "Recovery");
-
-        @Override
-        public String put(TxnOperation.Put put) {
-            return "Put";
-        }
-
-        @Override
-        public String deleteRange(TxnOperation.DeleteRange deleteRange) {
-            return "DeleteRange";
-        }
-
-        @Override
-        public String txn(TxnOperation.Txn txn) {
-            return "Txn";
-        }
-
-        @Override
-        public String compact(Command.Compact compact) {
-            return "Compaction";
-        }
-
-        @Override
-        public String leaseGrant(Command.LeaseGrant grant) {
-            return "LeaseGrant";
-        }
-
-        @Override
-        public String leaseRevoke(Command.LeaseRevoke revoke) {
-            return "LeaseRevoke";
-        }
-
-        /** An expiry is counted as a revocation, because in etcd the leader revokes expired leases. */
-        @Override
-        public String leaseExpire(Command.LeaseExpire expire) {
-            return "LeaseRevoke";
-        }
-
-        @Override
-        public String leaseCheckpoint(LeaseCheckpoint checkpoint) {
-            return "LeaseCheckpoint";
-        }
-
-        @Override
-        public String comparison(Comparison comparison) {
-            return "HashKV";
-        }
-
-        @Override
-        public String setAlarm(Command.SetAlarm setAlarm) {
-            return "Alarm";
-        }
-
-        @Override
-        public String publishMember(Command.PublishMember publishMember) {
-            return "ClusterMemberAttrSet";
-        }
-
-        @Override
-        public String authChange(AuthChange change) {
-            return "AuthChange";
-        }
-
-        @Override
-        public String authFence(Command.AuthFence fence) {
-            return "AuthChange";
-        }
-
-        @Override
-        public String login(Command.Login login) {
-            return "Authenticate";
-        }
-
-        @Override
-        public String raiseRevision(Command.RaiseRevision raise) {
-            return "Recovery";
-        }
-
-        @Override
-        public String beginRestore(RestorePlan restorePlan) {
-            return "Recovery";
-        }
-
-        @Override
-        public String finishRestore(Command.FinishRestore finish) {
-            return "Recovery";
-        }
+    /** An expiry is counted as a revocation, because in etcd the leader revokes expired leases. */
+    private static String etcdOperation(Command command) {
+        return switch (command) {
+            case TxnOperation.Put _ -> "Put";
+            case TxnOperation.DeleteRange _ -> "DeleteRange";
+            case TxnOperation.Txn _ -> "Txn";
+            case Command.Compact _ -> "Compaction";
+            case Command.LeaseGrant _ -> "LeaseGrant";
+            case Command.LeaseRevoke _, Command.LeaseExpire _ -> "LeaseRevoke";
+            case LeaseCheckpoint _ -> "LeaseCheckpoint";
+            case Comparison _ -> "HashKV";
+            case Command.SetAlarm _ -> "Alarm";
+            case Command.PublishMember _ -> "ClusterMemberAttrSet";
+            case AuthChange _, Command.AuthFence _ -> "AuthChange";
+            case Command.Login _ -> "Authenticate";
+            case Command.RaiseRevision _, RestorePlan _, Command.FinishRestore _ -> "Recovery";
+        };
     }
 }

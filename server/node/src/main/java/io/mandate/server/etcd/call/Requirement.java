@@ -92,13 +92,28 @@ public record Requirement(Kind kind, BiPredicate<Grants, Keyspace> rule) {
     }
 
     /** Collects what operations read and write. */
-    private static final class Uses implements TxnOperation.Handler<Uses> {
+    private static final class Uses {
         private final List<KeyRange> reads = new ArrayList<>();
         private final List<KeyRange> writes = new ArrayList<>();
         private final Set<Long> leases = new HashSet<>();
 
         Uses add(TxnOperation operation) {
-            return operation.accept(this);
+            switch (operation) {
+                case TxnOperation.Range range -> reads.add(range.keys());
+                case TxnOperation.Put put -> {
+                    if (put.leaseId() != 0) {
+                        leases.add(put.leaseId());
+                    }
+                    write(KeyRange.single(put.key()), put.previousKeyValue());
+                }
+                case TxnOperation.DeleteRange(KeyRange keys, boolean returnsPrevious) -> write(keys, returnsPrevious);
+                case TxnOperation.Txn txn -> {
+                    txn.compares().forEach(compare -> reads.add(compare.keys()));
+                    txn.success().forEach(this::add);
+                    txn.failure().forEach(this::add);
+                }
+            }
+            return this;
         }
 
         Requirement requirement() {
@@ -109,39 +124,11 @@ public record Requirement(Kind kind, BiPredicate<Grants, Keyspace> rule) {
                             && leases.stream().allMatch(lease -> allKeysOf(lease, keyspace, grants::mayWrite)));
         }
 
-        @Override
-        public Uses range(TxnOperation.Range range) {
-            reads.add(range.keys());
-            return this;
-        }
-
-        @Override
-        public Uses put(TxnOperation.Put put) {
-            if (put.leaseId() != 0) {
-                leases.add(put.leaseId());
-            }
-            return write(KeyRange.single(put.key()), put.previousKeyValue());
-        }
-
-        @Override
-        public Uses deleteRange(TxnOperation.DeleteRange deleteRange) {
-            return write(deleteRange.keys(), deleteRange.previousKeyValues());
-        }
-
-        private Uses write(KeyRange keys, boolean returnsPrevious) {
+        private void write(KeyRange keys, boolean returnsPrevious) {
             writes.add(keys);
             if (returnsPrevious) {
                 reads.add(keys);
             }
-            return this;
-        }
-
-        @Override
-        public Uses txn(TxnOperation.Txn txn) {
-            txn.compares().forEach(compare -> reads.add(compare.keys()));
-            txn.success().forEach(this::add);
-            txn.failure().forEach(this::add);
-            return this;
         }
     }
 }
