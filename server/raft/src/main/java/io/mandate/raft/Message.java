@@ -14,37 +14,6 @@ public sealed interface Message {
 
     long term();
 
-    void accept(Handler handler);
-
-    /** Handles each kind of message. */
-    interface Handler {
-        void onVoteRequest(VoteRequest request);
-
-        void onVoteResponse(VoteResponse response);
-
-        void onAppendRequest(AppendRequest request);
-
-        void onAppendResponse(AppendResponse response);
-
-        void onAppendRejection(AppendRejection rejection);
-
-        void onSnapshotReceived(SnapshotReceived received);
-
-        void onReadRequest(ReadRequest request);
-
-        void onReadResponse(ReadResponse response);
-
-        void onTimeoutNow(TimeoutNow request);
-
-        void onAbstention(Abstention abstention);
-
-        void onRollbackCheck(RollbackCheck rollbackCheck);
-
-        void onRecoveryRequest(RecoveryRequest request);
-
-        void onRecoveryResponse(RecoveryResponse response);
-    }
-
     /**
      * Asks for a vote (§3.4).
      *
@@ -65,11 +34,6 @@ public sealed interface Message {
              */
             TRANSFER
         }
-
-        @Override
-        public void accept(Handler handler) {
-            handler.onVoteRequest(this);
-        }
     }
 
     /**
@@ -77,12 +41,7 @@ public sealed interface Message {
      *
      * @param preVote whether this is the answer to a pre-vote
      */
-    record VoteResponse(long from, long to, long term, boolean preVote, boolean granted) implements Message {
-        @Override
-        public void accept(Handler handler) {
-            handler.onVoteResponse(this);
-        }
-    }
+    record VoteResponse(long from, long to, long term, boolean preVote, boolean granted) implements Message {}
 
     /**
      * Replicates entries (§3.5). Without entries it is a heartbeat.
@@ -110,11 +69,6 @@ public sealed interface Message {
         long committedInBoth() {
             return Math.min(committedIndex, lastIndex());
         }
-
-        @Override
-        public void accept(Handler handler) {
-            handler.onAppendRequest(this);
-        }
     }
 
     /**
@@ -127,12 +81,7 @@ public sealed interface Message {
      */
     record AppendResponse(
             long from, long to, long term, long requestedIndex, long matchIndex, long round, boolean wantsCommits)
-            implements Message {
-        @Override
-        public void accept(Handler handler) {
-            handler.onAppendResponse(this);
-        }
-    }
+            implements Message {}
 
     /**
      * Rejects an {@link AppendRequest}, because the follower's log lacks the entry that precedes the request's entries,
@@ -143,55 +92,25 @@ public sealed interface Message {
      * @param round the request's round; 0 if the request is of an earlier term, whose rounds were counted separately
      */
     record AppendRejection(long from, long to, long term, long requestedIndex, Position lastPossible, long round)
-            implements Message {
-        @Override
-        public void accept(Handler handler) {
-            handler.onAppendRejection(this);
-        }
-    }
+            implements Message {}
 
     /** Tells a member that its caller has received the whole content of the leader's snapshot (§5). */
-    record SnapshotReceived(long from, long to, long term, Snapshot snapshot) implements Message {
-        @Override
-        public void accept(Handler handler) {
-            handler.onSnapshotReceived(this);
-        }
-    }
+    record SnapshotReceived(long from, long to, long term, Snapshot snapshot) implements Message {}
 
     /** Asks the leader up to which index a read must wait (§6.4). */
-    record ReadRequest(long from, long to, long term, long ticket) implements Message {
-        @Override
-        public void accept(Handler handler) {
-            handler.onReadRequest(this);
-        }
-    }
+    record ReadRequest(long from, long to, long term, long ticket) implements Message {}
 
     /** Answers all read requests of the member up to this ticket. */
-    record ReadResponse(long from, long to, long term, long ticket, long index) implements Message {
-        @Override
-        public void accept(Handler handler) {
-            handler.onReadResponse(this);
-        }
-    }
+    record ReadResponse(long from, long to, long term, long ticket, long index) implements Message {}
 
     /** Asks a member to campaign at once, because the leader transfers its leadership (§3.10). */
-    record TimeoutNow(long from, long to, long term) implements Message {
-        @Override
-        public void accept(Handler handler) {
-            handler.onTimeoutNow(this);
-        }
-    }
+    record TimeoutNow(long from, long to, long term) implements Message {}
 
     /**
      * Takes the place of a granted vote if the candidate may lack an entry that the sender has lost, see
      * {@link HardState#possiblyLost}.
      */
-    record Abstention(long from, long to, long term, boolean preVote) implements Message {
-        @Override
-        public void accept(Handler handler) {
-            handler.onAbstention(this);
-        }
-    }
+    record Abstention(long from, long to, long term, boolean preVote) implements Message {}
 
     /**
      * States what a member is known to have had on its disk, so that the member can detect a rollback to an older
@@ -202,12 +121,7 @@ public sealed interface Message {
      * @param acknowledged a committed entry that it has acknowledged, or {@link Position#ZERO}
      */
     record RollbackCheck(long from, long to, long term, long member, long seenTerm, Position acknowledged)
-            implements Message {
-        @Override
-        public void accept(Handler handler) {
-            handler.onRollbackCheck(this);
-        }
-    }
+            implements Message {}
 
     /**
      * Takes the place of an {@link AppendResponse} while the sender {@linkplain HardState#isRecovering is recovering}.
@@ -230,11 +144,6 @@ public sealed interface Message {
         public long term() {
             return response.term();
         }
-
-        @Override
-        public void accept(Handler handler) {
-            handler.onRecoveryRequest(this);
-        }
     }
 
     /**
@@ -242,10 +151,5 @@ public sealed interface Message {
      *
      * @param last the end of the leader's log, beyond which the receiver has acknowledged nothing that matters
      */
-    record RecoveryResponse(long from, long to, long term, long nonce, Position last) implements Message {
-        @Override
-        public void accept(Handler handler) {
-            handler.onRecoveryResponse(this);
-        }
-    }
+    record RecoveryResponse(long from, long to, long term, long nonce, Position last) implements Message {}
 }

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * Handles each kind of Raft message that arrives from another member. The member's state and its changes of role are in
  * {@link RaftCore}.
  */
-final class Receiver implements Message.Handler {
+final class Receiver {
     private final RaftCore core;
     private final RaftLog log;
     private final Promises promises;
@@ -43,7 +43,7 @@ final class Receiver implements Message.Handler {
      */
     void receive(Message message) {
         if (message instanceof RollbackCheck) {
-            message.accept(this);
+            dispatch(message);
             return;
         }
         if (message instanceof VoteRequest) {
@@ -61,7 +61,25 @@ final class Receiver implements Message.Handler {
             }
             core.follow(message.term(), HardState.NOBODY);
         }
-        message.accept(this);
+        dispatch(message);
+    }
+
+    private void dispatch(Message message) {
+        switch (message) {
+            case AppendRequest request -> onAppendRequest(request);
+            case AppendResponse response -> onAppendResponse(response);
+            case AppendRejection rejection -> onAppendRejection(rejection);
+            case ReadRequest request -> onReadRequest(request);
+            case ReadResponse response -> onReadResponse(response);
+            case VoteRequest request -> onVoteRequest(request);
+            case VoteResponse response -> onVoteResponse(response);
+            case Abstention abstention -> onAbstention(abstention);
+            case TimeoutNow request -> onTimeoutNow(request);
+            case SnapshotReceived received -> onSnapshotReceived(received);
+            case RollbackCheck rollbackCheck -> onRollbackCheck(rollbackCheck);
+            case RecoveryRequest request -> onRecoveryRequest(request);
+            case RecoveryResponse response -> onRecoveryResponse(response);
+        }
     }
 
     private boolean hearsLeader() {
@@ -93,8 +111,7 @@ final class Receiver implements Message.Handler {
         return !core.hardState().isRecovering();
     }
 
-    @Override
-    public void onVoteRequest(VoteRequest request) {
+    private void onVoteRequest(VoteRequest request) {
         boolean preVote = request.purpose() == Purpose.PRE_VOTE;
         promises.note(request.from(), request.term(), Position.ZERO);
         if (preVote && core.isWritingVote()) {
@@ -131,14 +148,12 @@ final class Receiver implements Message.Handler {
         return log.last();
     }
 
-    @Override
-    public void onVoteResponse(VoteResponse response) {
+    private void onVoteResponse(VoteResponse response) {
         promises.note(response.from(), response.term(), Position.ZERO);
         count(response.preVote(), poll -> poll.voted(response.from(), response.granted()));
     }
 
-    @Override
-    public void onAbstention(Abstention abstention) {
+    private void onAbstention(Abstention abstention) {
         count(abstention.preVote(), poll -> poll.abstained(abstention.from()));
     }
 
@@ -148,8 +163,7 @@ final class Receiver implements Message.Handler {
         }
     }
 
-    @Override
-    public void onAppendRequest(AppendRequest request) {
+    private void onAppendRequest(AppendRequest request) {
         Follower follower = followed(request.from());
         requireCommittedKept(request.from(), request.previous());
         request.entries().forEach(entry -> requireCommittedKept(request.from(), entry.position()));
@@ -218,22 +232,19 @@ final class Receiver implements Message.Handler {
         return core.follow(core.term(), leader);
     }
 
-    @Override
-    public void onAppendResponse(AppendResponse response) {
+    private void onAppendResponse(AppendResponse response) {
         if (core.role() instanceof Leader leader) {
             leader.onAppendResponse(response);
         }
     }
 
-    @Override
-    public void onAppendRejection(AppendRejection rejection) {
+    private void onAppendRejection(AppendRejection rejection) {
         if (core.role() instanceof Leader leader) {
             leader.onAppendRejection(rejection);
         }
     }
 
-    @Override
-    public void onSnapshotReceived(SnapshotReceived received) {
+    private void onSnapshotReceived(SnapshotReceived received) {
         Follower follower = followed(received.from());
         install(received.from(), received.snapshot());
         long lastIndex = received.snapshot().last().index();
@@ -249,15 +260,13 @@ final class Receiver implements Message.Handler {
         log.commit(snapshot.last().index());
     }
 
-    @Override
-    public void onReadRequest(ReadRequest request) {
+    private void onReadRequest(ReadRequest request) {
         if (core.role() instanceof Leader leader) {
             leader.addReads(request.from(), request.ticket());
         }
     }
 
-    @Override
-    public void onReadResponse(ReadResponse response) {
+    private void onReadResponse(ReadResponse response) {
         if (core.role() instanceof Follower follower) {
             check(
                     follower.verifiedIndex() <= log.lastIndex(),
@@ -270,8 +279,7 @@ final class Receiver implements Message.Handler {
         core.answerReads(response.ticket(), response.index(), 0);
     }
 
-    @Override
-    public void onTimeoutNow(TimeoutNow request) {
+    private void onTimeoutNow(TimeoutNow request) {
         if (core.role().leader() == request.from()
                 && core.mayCampaign()
                 && mayBeCounted()
@@ -280,8 +288,7 @@ final class Receiver implements Message.Handler {
         }
     }
 
-    @Override
-    public void onRollbackCheck(RollbackCheck rollbackCheck) {
+    private void onRollbackCheck(RollbackCheck rollbackCheck) {
         if (rollbackCheck.member() != self) {
             promises.note(rollbackCheck.member(), rollbackCheck.seenTerm(), rollbackCheck.acknowledged());
         } else if (core.isRefutedBy(rollbackCheck)) {
@@ -290,15 +297,13 @@ final class Receiver implements Message.Handler {
         }
     }
 
-    @Override
-    public void onRecoveryRequest(RecoveryRequest request) {
+    private void onRecoveryRequest(RecoveryRequest request) {
         if (core.role() instanceof Leader leader) {
             leader.onRecoveryRequest(request);
         }
     }
 
-    @Override
-    public void onRecoveryResponse(RecoveryResponse response) {
+    private void onRecoveryResponse(RecoveryResponse response) {
         if (core.hardState().isRecovering() && response.nonce() == core.recoveryNonce()) {
             core.setPossiblyLost(response.last());
         }

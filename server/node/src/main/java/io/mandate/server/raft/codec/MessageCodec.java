@@ -62,106 +62,67 @@ public final class MessageCodec {
 
     public static void write(int group, Message message, ByteBuf out) {
         out.writeShort(group);
-        message.accept(new Writer(out));
+        switch (message) {
+            case AppendRequest request -> writeAppendRequest(request, begin(APPEND_REQUEST, message, out));
+            case AppendResponse response -> writeAppendResponse(response, begin(APPEND_RESPONSE, message, out));
+            case AppendRejection rejection -> {
+                begin(APPEND_REJECTION, message, out).writeLong(rejection.requestedIndex());
+                writePosition(rejection.lastPossible(), out);
+                out.writeLong(rejection.round());
+            }
+            case ReadRequest request -> begin(READ_REQUEST, message, out).writeLong(request.ticket());
+            case ReadResponse response ->
+                begin(READ_RESPONSE, message, out).writeLong(response.ticket()).writeLong(response.index());
+            case VoteRequest request -> {
+                begin(VOTE_REQUEST, message, out).writeByte(PURPOSES.indexOf(request.purpose()));
+                writePosition(request.last(), out);
+            }
+            case VoteResponse response ->
+                begin(VOTE_RESPONSE, message, out)
+                        .writeBoolean(response.preVote())
+                        .writeBoolean(response.granted());
+            case Abstention abstention -> begin(ABSTENTION, message, out).writeBoolean(abstention.preVote());
+            case TimeoutNow _ -> begin(TIMEOUT_NOW, message, out);
+            case RollbackCheck check -> {
+                begin(ROLLBACK_CHECK, message, out).writeLong(check.member()).writeLong(check.seenTerm());
+                writePosition(check.acknowledged(), out);
+            }
+            case RecoveryRequest(long nonce, AppendResponse response) -> {
+                begin(RECOVERY_REQUEST, message, out).writeLong(nonce);
+                writeAppendResponse(response, out);
+            }
+            case RecoveryResponse response -> {
+                begin(RECOVERY_RESPONSE, message, out).writeLong(response.nonce());
+                writePosition(response.last(), out);
+            }
+            case SnapshotReceived _ -> throw new AssertionError("snapshots are sent by calls: " + message);
+        }
     }
 
-    private record Writer(ByteBuf out) implements Message.Handler {
-        private ByteBuf begin(int type, Message message) {
-            return out.writeByte(type).writeLong(message.term());
-        }
+    private static ByteBuf begin(int type, Message message, ByteBuf out) {
+        return out.writeByte(type).writeLong(message.term());
+    }
 
-        private void write(Position position) {
-            out.writeLong(position.index()).writeLong(position.term());
-        }
+    private static void writePosition(Position position, ByteBuf out) {
+        out.writeLong(position.index()).writeLong(position.term());
+    }
 
-        @Override
-        public void onVoteRequest(VoteRequest request) {
-            begin(VOTE_REQUEST, request).writeByte(PURPOSES.indexOf(request.purpose()));
-            write(request.last());
+    private static void writeAppendRequest(AppendRequest request, ByteBuf out) {
+        writePosition(request.previous(), out);
+        out.writeLong(request.committedIndex())
+                .writeLong(request.round())
+                .writeInt(request.entries().size());
+        for (Entry entry : request.entries()) {
+            byte[] bytes = EntryCodec.write(entry);
+            out.writeInt(bytes.length).writeBytes(bytes);
         }
+    }
 
-        @Override
-        public void onVoteResponse(VoteResponse response) {
-            begin(VOTE_RESPONSE, response).writeBoolean(response.preVote()).writeBoolean(response.granted());
-        }
-
-        @Override
-        public void onAppendRequest(AppendRequest request) {
-            begin(APPEND_REQUEST, request);
-            write(request.previous());
-            out.writeLong(request.committedIndex())
-                    .writeLong(request.round())
-                    .writeInt(request.entries().size());
-            for (Entry entry : request.entries()) {
-                byte[] bytes = EntryCodec.write(entry);
-                out.writeInt(bytes.length).writeBytes(bytes);
-            }
-        }
-
-        @Override
-        public void onAppendResponse(AppendResponse response) {
-            begin(APPEND_RESPONSE, response);
-            write(response);
-        }
-
-        private void write(AppendResponse response) {
-            out.writeLong(response.requestedIndex())
-                    .writeLong(response.matchIndex())
-                    .writeLong(response.round())
-                    .writeBoolean(response.wantsCommits());
-        }
-
-        @Override
-        public void onAppendRejection(AppendRejection rejection) {
-            begin(APPEND_REJECTION, rejection).writeLong(rejection.requestedIndex());
-            write(rejection.lastPossible());
-            out.writeLong(rejection.round());
-        }
-
-        @Override
-        public void onSnapshotReceived(SnapshotReceived received) {
-            throw new AssertionError("snapshots are sent by calls: " + received);
-        }
-
-        @Override
-        public void onReadRequest(ReadRequest request) {
-            begin(READ_REQUEST, request).writeLong(request.ticket());
-        }
-
-        @Override
-        public void onReadResponse(ReadResponse response) {
-            begin(READ_RESPONSE, response).writeLong(response.ticket()).writeLong(response.index());
-        }
-
-        @Override
-        public void onTimeoutNow(TimeoutNow request) {
-            begin(TIMEOUT_NOW, request);
-        }
-
-        @Override
-        public void onAbstention(Abstention abstention) {
-            begin(ABSTENTION, abstention).writeBoolean(abstention.preVote());
-        }
-
-        @Override
-        public void onRollbackCheck(RollbackCheck rollbackCheck) {
-            begin(ROLLBACK_CHECK, rollbackCheck)
-                    .writeLong(rollbackCheck.member())
-                    .writeLong(rollbackCheck.seenTerm());
-            write(rollbackCheck.acknowledged());
-        }
-
-        @Override
-        public void onRecoveryRequest(RecoveryRequest request) {
-            begin(RECOVERY_REQUEST, request).writeLong(request.nonce());
-            write(request.response());
-        }
-
-        @Override
-        public void onRecoveryResponse(RecoveryResponse response) {
-            begin(RECOVERY_RESPONSE, response).writeLong(response.nonce());
-            write(response.last());
-        }
+    private static void writeAppendResponse(AppendResponse response, ByteBuf out) {
+        out.writeLong(response.requestedIndex())
+                .writeLong(response.matchIndex())
+                .writeLong(response.round())
+                .writeBoolean(response.wantsCommits());
     }
 
     /**
