@@ -36,12 +36,12 @@ record JobRequests(StoreLoop loop, Consumer<JobsEvent> jobs) {
     }
 
     private static Optional<Entry> entryAfter(CasResult result) {
-        if (result instanceof CasResult.Written written) {
-            return Optional.of(written.entry());
-        } else if (result instanceof CasResult.Refused refused) {
-            return Optional.ofNullable(refused.present());
-        }
-        throw new AssertionError("a write without a lease was refused for its lease: " + result);
+        return switch (result) {
+            case CasResult.Written(Entry entry) -> Optional.of(entry);
+            case CasResult.Refused refused -> Optional.ofNullable(refused.present());
+            case CasResult.NoSuchLease _ ->
+                throw new AssertionError("a write without a lease was refused for its lease: " + result);
+        };
     }
 
     void findLeader(JobsEffect.FindLeader find) {

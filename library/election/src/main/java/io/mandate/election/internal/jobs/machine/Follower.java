@@ -10,6 +10,7 @@ import io.mandate.election.internal.jobs.machine.JobState.Registering;
 import io.mandate.election.internal.jobs.machine.JobState.Sight;
 import io.mandate.election.internal.jobs.rules.JobRules;
 import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.SlotRecord;
 import io.mandate.election.internal.time.Moment;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,15 +53,13 @@ record Follower(Records records, JobRules rules, Step step) {
     }
 
     JobState answered(Follows state, Records.Answer answer) {
-        if (state instanceof FindingLeader finding) {
-            return leaderFound(finding, answer.leader());
-        } else if (state instanceof FindingHolder finding) {
-            return judge(finding, answer.leader());
-        }
-        boolean advanced = state instanceof Polling polling
-                && polling.before().isPresent()
-                && !polling.before().equals(records.slot());
-        return polled(state.overdue(), advanced);
+        return switch (state) {
+            case FindingLeader finding -> leaderFound(finding, answer.leader());
+            case FindingHolder finding -> judge(finding, answer.leader());
+            case Polling(Overdue overdue, Optional<SlotRecord> before) ->
+                polled(overdue, before.isPresent() && !before.equals(records.slot()));
+            case Following _, Registering _ -> polled(state.overdue(), false);
+        };
     }
 
     private JobState polled(Overdue overdue, boolean advanced) {

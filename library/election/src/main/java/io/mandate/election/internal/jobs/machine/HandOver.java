@@ -92,14 +92,14 @@ final class HandOver {
      */
     boolean allows(String job, Instant due) {
         Stream<Job> others = jobs.stream().filter(other -> !other.spec.name().equals(job));
-        if (state instanceof State.Finishing finishing) {
-            return (!due.isAfter(finishing.since) && !finishing.served.contains(job))
-                    || others.anyMatch(
-                            other -> !finishing.served.contains(other.spec.name()) && other.owes(finishing.since));
-        } else if (state instanceof State.Resigning) {
-            return others.anyMatch(other -> other.activity() == Activity.STUCK);
-        }
-        return keepsLeading();
+        return switch (state) {
+            case State.Leading _, State.Outranked _ -> true;
+            case State.Finishing(Moment _, Instant since, Set<String> served) ->
+                (!due.isAfter(since) && !served.contains(job))
+                        || others.anyMatch(other -> !served.contains(other.spec.name()) && other.owes(since));
+            case State.Resigning _ -> others.anyMatch(other -> other.activity() == Activity.STUCK);
+            case State.Following _, State.Draining _ -> false;
+        };
     }
 
     /** Returns whether the candidate has a term from which it has not resigned. */
@@ -117,13 +117,13 @@ final class HandOver {
     }
 
     void outranked(boolean isOutranked) {
-        if (isOutranked && state instanceof State.Leading leading) {
-            Moment until = jobs.isEmpty() ? step.now() : leading.began.plusNanos(TERM_NANOS_MIN);
-            transition(new State.Outranked(leading.began, until));
-        } else if (!isOutranked && state instanceof State.Outranked outranked) {
-            transition(new State.Leading(outranked.began));
-        } else if (!isOutranked && state instanceof State.Finishing finishing) {
-            transition(new State.Leading(finishing.began));
+        switch (state) {
+            case State.Leading(Moment began)
+            when isOutranked ->
+                transition(new State.Outranked(began, jobs.isEmpty() ? step.now() : began.plusNanos(TERM_NANOS_MIN)));
+            case State.Outranked outranked when !isOutranked -> transition(new State.Leading(outranked.began));
+            case State.Finishing finishing when !isOutranked -> transition(new State.Leading(finishing.began));
+            default -> {}
         }
     }
 

@@ -1,7 +1,6 @@
 package io.mandate.election.internal.jobs.machine;
 
-import io.mandate.election.internal.jobs.machine.JobState.Beginning;
-import io.mandate.election.internal.jobs.machine.JobState.Claiming;
+import io.mandate.election.internal.jobs.machine.JobState.Claims;
 import io.mandate.election.internal.jobs.machine.JobState.Deferred;
 import io.mandate.election.internal.jobs.machine.JobState.Delayed;
 import io.mandate.election.internal.jobs.machine.JobState.Following;
@@ -160,8 +159,8 @@ final class Job {
                     state instanceof Follows follows
                             ? follower.answered(follows, answer.get())
                             : leader().answered(state, answer.get()));
-        } else if (records.retryAt() != null && isClaiming()) {
-            enter(leader().claimFailed((Runs) state));
+        } else if (records.retryAt() != null && state instanceof Claims claims) {
+            enter(leader().claimFailed(claims));
         }
     }
 
@@ -178,18 +177,13 @@ final class Job {
     }
 
     void woke(@Nullable JobTerm term) {
-        if (state instanceof Delayed) {
-            start(term);
-        } else if (state instanceof Following following) {
-            enter(follower.poll(following));
-        } else if (state instanceof Yielding || state instanceof Deferred) {
-            enter(leader().read());
-        } else if (state instanceof Waiting waiting) {
-            enter(leader().woke(waiting));
-        } else if (state instanceof Outlasting outlasting) {
-            enter(outlaster.watch(outlasting.run()));
-        } else {
-            records.retry();
+        switch (state) {
+            case Delayed _ -> start(term);
+            case Following following -> enter(follower.poll(following));
+            case Yielding _, Deferred _ -> enter(leader().read());
+            case Waiting waiting -> enter(leader().woke(waiting));
+            case Outlasting outlasting -> enter(outlaster.watch(outlasting.run()));
+            default -> records.retry();
         }
     }
 
@@ -300,10 +294,6 @@ final class Job {
         return closing;
     }
 
-    private boolean isClaiming() {
-        return state instanceof Beginning || state instanceof Claiming;
-    }
-
     /** Caches the activity and the next wake-up, which each tick reads from all jobs. Called after every change. */
     void summarize() {
         activity = activityOfState();
@@ -320,18 +310,16 @@ final class Job {
      */
     private Activity activityOfState() {
         boolean hasFailed = records.retryAt() != null;
-        if (state instanceof Follows follows && follows.overdue().requestsHandOver()) {
-            return Activity.REQUESTING_HAND_OVER;
-        } else if (state instanceof Reads && !hasFailed) {
-            return Activity.READING;
-        } else if (state instanceof Runs && !(hasFailed && isClaiming())) {
-            return state instanceof Running running && running.isStuck() ? Activity.STUCK : Activity.RUNNING;
-        } else if (state instanceof Late late) {
-            return late.isStuck() ? Activity.LATE_AND_STUCK : Activity.LATE;
-        } else if (state instanceof Outlasts && !(hasFailed && state instanceof RecordingLate)) {
-            return Activity.OUTLASTING;
-        }
-        return Activity.IDLE;
+        return switch (state) {
+            case Follows follows when follows.overdue().requestsHandOver() -> Activity.REQUESTING_HAND_OVER;
+            case Reads _, Claims _, RecordingLate _ when hasFailed -> Activity.IDLE;
+            case Reads _ -> Activity.READING;
+            case Running running when running.isStuck() -> Activity.STUCK;
+            case Runs _ -> Activity.RUNNING;
+            case Late late -> late.isStuck() ? Activity.LATE_AND_STUCK : Activity.LATE;
+            case Outlasts _ -> Activity.OUTLASTING;
+            case Unready _, Timed _, Follows _, Planning _, Held _, Retired _ -> Activity.IDLE;
+        };
     }
 
     /** Whether the job may still have to finish a run that was due by this time. */

@@ -37,6 +37,9 @@ sealed interface JobState {
         JobRun run();
     }
 
+    /** A state in which a leader claims a slot, so that the work has not begun. */
+    sealed interface Claims extends Runs {}
+
     /** A state of an {@code Outlaster}: the term of a lasting run is over. */
     sealed interface Outlasts extends JobState {
         JobRun run();
@@ -93,9 +96,9 @@ sealed interface JobState {
     /** A run is due, but the candidate hands over, or the job is being closed. */
     record Held(Instant due) implements JobState {}
 
-    record Beginning(Instant due, JobRun run) implements Runs {}
+    record Beginning(Instant due, JobRun run) implements Claims {}
 
-    record Claiming(Instant due, JobRun run) implements Runs {}
+    record Claiming(Instant due, JobRun run) implements Claims {}
 
     record Running(Instant due, JobRun run, boolean isStuck) implements Runs {}
 

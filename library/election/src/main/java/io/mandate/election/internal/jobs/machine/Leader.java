@@ -60,30 +60,20 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
      */
     JobState answered(JobState state, Records.Answer answer) {
         boolean written = answer.written();
-        if (state instanceof Reading) {
-            return records.isForgotten() ? new Retired() : checkHolder();
-        } else if (state instanceof CheckingHolder) {
-            return holderChecked(answer.leader());
-        } else if (state instanceof Taking taking) {
-            return written ? taken(taking.decidedAt()) : read();
-        } else if (!isMine()) {
-            return lostJob();
-        } else if (state instanceof Refreshing) {
-            return decide(now());
-        } else if (state instanceof Noting noting) {
-            return written ? decide(noting.decidedAt()) : writeNote(noting);
-        } else if (state instanceof Beginning beginning) {
-            return written ? claim(beginning) : writeBegin(beginning);
-        } else if (state instanceof Claiming claiming) {
-            return written ? claimed(claiming) : lostSlot();
-        } else if (state instanceof RecordingEnd recording) {
-            return written ? endSlot(recording) : writeEnd(recording);
-        } else if (state instanceof RecordingSlot) {
-            return written ? decide(now()) : lostSlot();
-        } else if (state instanceof RecordingCutOff recording) {
-            return written ? decide(now()) : writeCutOff(recording);
-        }
-        throw new AssertionError(state + " has sent no request");
+        return switch (state) {
+            case Reading _ -> records.isForgotten() ? new Retired() : checkHolder();
+            case CheckingHolder _ -> holderChecked(answer.leader());
+            case Taking(Instant decidedAt) -> written ? taken(decidedAt) : read();
+            case JobState _ when !isMine() -> lostJob();
+            case Refreshing _ -> decide(now());
+            case Noting noting -> written ? decide(noting.decidedAt()) : writeNote(noting);
+            case Beginning beginning -> written ? claim(beginning) : writeBegin(beginning);
+            case Claiming claiming -> written ? claimed(claiming) : lostSlot();
+            case RecordingEnd recording -> written ? endSlot(recording) : writeEnd(recording);
+            case RecordingSlot _ -> written ? decide(now()) : lostSlot();
+            case RecordingCutOff recording -> written ? decide(now()) : writeCutOff(recording);
+            default -> throw new AssertionError(state + " has sent no request");
+        };
     }
 
     // 1. Take the job.
@@ -183,7 +173,11 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     }
 
     private JobState follow(JobStep next, Instant decidedAt) {
-        return next.match(this::rest, note -> note(note, decidedAt), begin -> begin(begin, decidedAt));
+        return switch (next) {
+            case JobStep.Rest rest -> rest(rest);
+            case JobStep.Note note -> note(note, decidedAt);
+            case JobStep.Begin begin -> begin(begin, decidedAt);
+        };
     }
 
     private JobState rest(JobStep.Rest rest) {

@@ -2,8 +2,7 @@ package io.mandate.election.internal.jobs.machine;
 
 import io.mandate.election.JobRun;
 import io.mandate.election.ScheduleHealth;
-import io.mandate.election.internal.jobs.machine.JobState.Beginning;
-import io.mandate.election.internal.jobs.machine.JobState.Claiming;
+import io.mandate.election.internal.jobs.machine.JobState.Claims;
 import io.mandate.election.internal.jobs.machine.JobState.Held;
 import io.mandate.election.internal.jobs.machine.JobState.Late;
 import io.mandate.election.internal.jobs.machine.JobState.Noting;
@@ -52,59 +51,50 @@ record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
     }
 
     private ScheduleHealth.State kind() {
-        if (state instanceof Running || state instanceof Late || state instanceof Outlasts) {
-            return ScheduleHealth.State.RUNNING;
-        } else if (state instanceof Timed) {
-            return repeated().isPresent() ? ScheduleHealth.State.RUNNING : ScheduleHealth.State.WAITING;
-        }
-        return state instanceof Held || state instanceof Retired
-                ? ScheduleHealth.State.CAMPAIGNING
-                : ScheduleHealth.State.ASKING_STORE;
+        return switch (state) {
+            case Running _, Late _, Outlasts _ -> ScheduleHealth.State.RUNNING;
+            case Timed _ -> repeated().isPresent() ? ScheduleHealth.State.RUNNING : ScheduleHealth.State.WAITING;
+            case Held _, Retired _ -> ScheduleHealth.State.CAMPAIGNING;
+            default -> ScheduleHealth.State.ASKING_STORE;
+        };
     }
 
     private String waitsFor() {
-        if (state instanceof Yielding yielding) {
-            return "the leader of election " + yielding.election() + " to give up the job";
-        } else if (state instanceof Waiting waiting) {
-            String what = repeated().isPresent() || isForExtra(waiting)
-                    ? "the time to run its work again, at "
-                    : "the slot at ";
-            return own.orElseThrow().control().paused() && !isForExtra(waiting)
-                    ? "an operator to resume it"
-                    : !waiting.until().isBefore(Times.NO_SLOT)
-                            ? "nothing: it has no further slot"
-                            : what + waiting.until();
-        } else if (state instanceof Held) {
-            return "the hand-over of election " + election;
-        } else if (state instanceof Running) {
-            return "its work to return";
-        } else if (state instanceof Late late) {
-            return "its run of " + late.slot() + " to return, whose term is over";
-        } else if (state instanceof Outlasts outlasts) {
-            return "the end of its run of " + outlasts.run().slot() + ", which goes on after its term";
-        } else if (state instanceof Planning) {
-            return "its trigger to name the next slot";
+        return switch (state) {
+            case Yielding yielding -> "the leader of election " + yielding.election() + " to give up the job";
+            case Waiting waiting -> waitsFor(waiting);
+            case Held _ -> "the hand-over of election " + election;
+            case Running _ -> "its work to return";
+            case Late late -> "its run of " + late.slot() + " to return, whose term is over";
+            case Outlasts outlasts ->
+                "the end of its run of " + outlasts.run().slot() + ", which goes on after its term";
+            case Planning _ -> "its trigger to name the next slot";
+            case Retired _ -> "the end of its term";
+            case Refreshing _ -> "the store, to read whether the job was changed";
+            case Noting _ -> "the store, to record which slots do not run";
+            case Claims claims ->
+                "the store, to claim the slot at " + claims.run().slot();
+            case RecordingCutOff cut ->
+                "the store, to record that the run of " + cut.run().slot() + " was cut off";
+            case Runs runs ->
+                "the store, to record that the slot at " + runs.run().slot() + " was run";
+            default -> "the store, to read which slot was run last";
+        };
+    }
+
+    private String waitsFor(Waiting waiting) {
+        boolean isForExtra = isForExtra(waiting);
+        if (own.orElseThrow().control().paused() && !isForExtra) {
+            return "an operator to resume it";
+        } else if (!waiting.until().isBefore(Times.NO_SLOT)) {
+            return "nothing: it has no further slot";
         }
-        return state instanceof Retired ? "the end of its term" : "the store, to " + request();
+        return (repeated().isPresent() || isForExtra ? "the time to run its work again, at " : "the slot at ")
+                + waiting.until();
     }
 
     private boolean isForExtra(Waiting waiting) {
         return own.orElseThrow().unfinished().extras().stream()
                 .anyMatch(extra -> extra.repeat().at().equals(waiting.until()));
-    }
-
-    private String request() {
-        if (state instanceof Refreshing) {
-            return "read whether the job was changed";
-        } else if (state instanceof Noting) {
-            return "record which slots do not run";
-        } else if (state instanceof Beginning || state instanceof Claiming) {
-            return "claim the slot at " + ((Runs) state).run().slot();
-        } else if (state instanceof RecordingCutOff recording) {
-            return "record that the run of " + recording.run().slot() + " was cut off";
-        }
-        return state instanceof Runs runs
-                ? "record that the slot at " + runs.run().slot() + " was run"
-                : "read which slot was run last";
     }
 }

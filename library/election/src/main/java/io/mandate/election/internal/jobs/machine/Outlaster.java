@@ -1,8 +1,7 @@
 package io.mandate.election.internal.jobs.machine;
 
 import io.mandate.election.JobRun;
-import io.mandate.election.internal.jobs.machine.JobState.Beginning;
-import io.mandate.election.internal.jobs.machine.JobState.Claiming;
+import io.mandate.election.internal.jobs.machine.JobState.Claims;
 import io.mandate.election.internal.jobs.machine.JobState.Inheriting;
 import io.mandate.election.internal.jobs.machine.JobState.Late;
 import io.mandate.election.internal.jobs.machine.JobState.Outlasting;
@@ -11,7 +10,6 @@ import io.mandate.election.internal.jobs.machine.JobState.RecordingCutOff;
 import io.mandate.election.internal.jobs.machine.JobState.RecordingEnd;
 import io.mandate.election.internal.jobs.machine.JobState.RecordingLate;
 import io.mandate.election.internal.jobs.machine.JobState.Running;
-import io.mandate.election.internal.jobs.machine.JobState.Runs;
 import io.mandate.election.internal.jobs.machine.JobState.Watching;
 import io.mandate.election.internal.jobs.rules.JobRules;
 import io.mandate.election.internal.jobs.rules.JobStep;
@@ -34,19 +32,18 @@ record Outlaster(String name, Records records, JobRules rules, Step step) {
 
     /** Handles the beginning or the end of a term; empty if the state has no run. */
     Optional<JobState> termChanged(JobState state) {
-        if (state instanceof RecordingLate late) {
-            return Optional.of(record(late.run(), late.hasBegun()));
-        } else if (state instanceof Outlasts outlasts) {
-            return Optional.of(watch(outlasts.run()));
-        } else if (state instanceof Running running) {
-            step.add(new JobsEffect.Interrupt(name, true));
-            return Optional.of(rest(running.run()));
-        } else if (state instanceof Beginning || state instanceof Claiming) {
-            return Optional.of(record(((Runs) state).run(), false));
-        } else if (state instanceof RecordingCutOff cut) {
-            return Optional.of(record(cut.run(), cut.hasBegun()));
-        }
-        return state instanceof RecordingEnd end ? Optional.of(record(end.run(), true)) : Optional.empty();
+        return switch (state) {
+            case RecordingLate(JobRun run, boolean hasBegun) -> Optional.of(record(run, hasBegun));
+            case Outlasts outlasts -> Optional.of(watch(outlasts.run()));
+            case Running running -> {
+                step.add(new JobsEffect.Interrupt(name, true));
+                yield Optional.of(rest(running.run()));
+            }
+            case Claims claims -> Optional.of(record(claims.run(), false));
+            case RecordingCutOff cut -> Optional.of(record(cut.run(), cut.hasBegun()));
+            case RecordingEnd end -> Optional.of(record(end.run(), true));
+            default -> Optional.empty();
+        };
     }
 
     JobState watch(JobRun run) {

@@ -204,13 +204,13 @@ final class Records {
     private void send(Request request, int failures) {
         long attempt = step.nextAttempt();
         pending = new Pending(request, attempt, failures, failures == 0 ? null : failedUntil());
-        if (request instanceof Read read) {
-            step.add(new JobsEffect.Read(name, attempt, read.record.key));
-        } else if (request instanceof Write<?> write) {
-            step.add(new JobsEffect.Write(name, attempt, write.record.key, write.record.version, write.text));
-        } else {
-            step.add(new JobsEffect.FindLeader(name, attempt, ((FindLeader) request).election));
-        }
+        step.add(
+                switch (request) {
+                    case Read read -> new JobsEffect.Read(name, attempt, read.record.key);
+                    case Write<?> write ->
+                        new JobsEffect.Write(name, attempt, write.record.key, write.record.version, write.text);
+                    case FindLeader(String election) -> new JobsEffect.FindLeader(name, attempt, election);
+                });
     }
 
     boolean awaits(long attempt) {

@@ -6,23 +6,14 @@ import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.Unfinished;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * The decision of {@link JobRules} on what a job's leader does next: wait, update the job's record (for example with
  * skipped slots), or begin a run.
  */
 public sealed interface JobStep {
-    /** Applies the function for this kind of step, so that a new kind does not compile until it is handled. */
-    <T> T match(Function<Rest, T> rest, Function<Note, T> note, Function<Begin, T> begin);
-
     /** Nothing is due before this time, unless an operator changes the job. */
-    record Rest(Instant until) implements JobStep {
-        @Override
-        public <T> T match(Function<Rest, T> rest, Function<Note, T> note, Function<Begin, T> begin) {
-            return rest.apply(this);
-        }
-    }
+    record Rest(Instant until) implements JobStep {}
 
     /**
      * Report what will not run, and then store the progress.
@@ -41,18 +32,8 @@ public sealed interface JobStep {
         public static Note of(JobRecord changed) {
             return new Note(changed, Optional.empty(), Optional.empty(), Optional.empty());
         }
-
-        @Override
-        public <T> T match(Function<Rest, T> rest, Function<Note, T> note, Function<Begin, T> begin) {
-            return note.apply(this);
-        }
     }
 
     /** Claim a slot, and run the work. */
-    record Begin(Instant slot, int attempt, boolean requested) implements JobStep {
-        @Override
-        public <T> T match(Function<Rest, T> rest, Function<Note, T> note, Function<Begin, T> begin) {
-            return begin.apply(this);
-        }
-    }
+    record Begin(Instant slot, int attempt, boolean requested) implements JobStep {}
 }
