@@ -118,7 +118,7 @@ class RangeModelTest {
         Outcome outcome = store.keyspace.range(range);
         assertThat(outcome).as("%s", range).isEqualTo(expected(range));
         if (outcome instanceof Outcome.Ranged page && page.more()) {
-            Bytes last = page.keyValues().get(page.keyValues().size() - 1).key();
+            Bytes last = page.keyValues().getLast().key();
             lister.keys = lister.order == SortOrder.DESCENDING
                     ? new KeyRange(lister.keys.key(), last)
                     : new KeyRange(Bytes.owning(Arrays.copyOf(last.sharedArray(), last.size() + 1)), lister.keys.end());

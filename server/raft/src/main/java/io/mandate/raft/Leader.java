@@ -444,7 +444,7 @@ final class Leader implements Role {
         progress.stopReading();
         if (!entries.isEmpty()
                 && progress.isReady()
-                && entries.get(0).index() == progress.nextIndex()
+                && entries.getFirst().index() == progress.nextIndex()
                 && progress.nextIndex() > log.start().index()) {
             send(member, progress, log.position(progress.nextIndex() - 1), entries);
         }

@@ -73,13 +73,13 @@ final class RaftLog {
                 "entry %d is in memory, but the log starts after %d",
                 recent.first(),
                 start.index());
-        long firstConfigured = configurations.get(0).index();
+        long firstConfigured = configurations.getFirst().index();
         check(
                 firstConfigured == start.index(),
                 "the first configuration is that of entry %d, but the log starts at %d",
                 firstConfigured,
                 start.index());
-        long lastConfigured = configurations.get(configurations.size() - 1).index();
+        long lastConfigured = configurations.getLast().index();
         check(
                 lastConfigured <= lastIndex,
                 "the configuration is that of entry %d, but the log ends at %d",
@@ -140,7 +140,7 @@ final class RaftLog {
 
     /** The latest configuration, committed or not (§4.1). */
     Configuration configuration() {
-        return configurations.get(configurations.size() - 1).configuration();
+        return configurations.getLast().configuration();
     }
 
     /**
@@ -165,12 +165,12 @@ final class RaftLog {
     }
 
     boolean isConfigurationCommitted() {
-        return configurations.get(configurations.size() - 1).index() <= committedIndex;
+        return configurations.getLast().index() <= committedIndex;
     }
 
     /** Whether the log has the entry at a position, and no configuration after it. */
     boolean hasSameMembersSince(Position position) {
-        return has(position) && configurations.get(configurations.size() - 1).index() <= position.index();
+        return has(position) && configurations.getLast().index() <= position.index();
     }
 
     /** The configuration in force at an entry from the log's start on. */

@@ -198,7 +198,8 @@ final class Receiver {
      * entries each time.
      */
     private boolean isHeartbeat(AppendRequest request) {
-        return request.entries().isEmpty() || log.has(request.entries().get(0).position());
+        return request.entries().isEmpty()
+                || log.has(request.entries().getFirst().position());
     }
 
     private void requireCommittedKept(long leader, Position ofLeader) {

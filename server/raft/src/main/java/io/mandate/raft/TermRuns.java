@@ -19,7 +19,7 @@ final class TermRuns {
 
     /** Adds the next entry. */
     void add(long index, long term) {
-        Position lastRun = firsts.get(firsts.size() - 1);
+        Position lastRun = firsts.getLast();
         long lastTerm = lastRun.term();
         check(index > lastRun.index(), "entry %d is added after entry %d", index, lastRun.index());
         check(term >= lastTerm, "an entry of term %d follows one of term %d", term, lastTerm);
@@ -34,7 +34,7 @@ final class TermRuns {
     }
 
     private long startIndex() {
-        return firsts.get(0).index();
+        return firsts.getFirst().index();
     }
 
     private int runOf(long index) {
@@ -64,8 +64,8 @@ final class TermRuns {
     /** Drops the entries from {@code index} on. */
     void truncateFrom(long index) {
         check(index > startIndex(), "entry %d is dropped, but the log starts at %d", index, startIndex());
-        while (firsts.size() > 1 && firsts.get(firsts.size() - 1).index() >= index) {
-            firsts.remove(firsts.size() - 1);
+        while (firsts.size() > 1 && firsts.getLast().index() >= index) {
+            firsts.removeLast();
         }
     }
 

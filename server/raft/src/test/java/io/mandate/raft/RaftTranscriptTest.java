@@ -75,7 +75,7 @@ class RaftTranscriptTest {
             case "hide" -> group.hideHeartbeats();
             case "run" -> group.run(Long.parseLong(words.get(1)));
             default -> {
-                String last = words.get(words.size() - 1);
+                String last = words.getLast();
                 TranscriptMember member = group.member(Long.parseLong(words.get(0)));
                 switch (words.get(1)) {
                     case "joins" -> member.start(Configuration.EMPTY);

@@ -122,8 +122,8 @@ public record RequestRules(int txnOperationsMax) {
          * built.
          */
         static boolean conflict(List<TxnOperation> operations) {
-            boolean several =
-                    operations.size() > 1 || (operations.size() == 1 && operations.get(0) instanceof TxnOperation.Txn);
+            boolean several = operations.size() > 1
+                    || (operations.size() == 1 && operations.getFirst() instanceof TxnOperation.Txn);
             return several && of(operations) == null;
         }
 

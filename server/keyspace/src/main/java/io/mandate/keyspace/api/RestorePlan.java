@@ -98,7 +98,7 @@ public record RestorePlan(
         long reached = unfinished.origin == null && unfinished.bump == BY_CLOCK
                 ? Math.max(revision, RevisionClock.WIDE)
                 : unfinished.target(revision);
-        return above(Math.min(Math.max(aboveToken(), reached), RevisionClock.ABOVE_MAX));
+        return above(Math.clamp(reached, aboveToken(), RevisionClock.ABOVE_MAX));
     }
 
     /** Returns the revision that the operator has asked for, by a bump or by naming the largest token. */

@@ -158,7 +158,7 @@ public final class RangeScan {
         selected.sort(order);
         if (selected.size() > limit) {
             selected.subList((int) limit, selected.size()).clear();
-            worst = selected.get(selected.size() - 1);
+            worst = selected.getLast();
         }
     }
 

@@ -17,7 +17,7 @@ public record History(long firstRevision, List<LogEntry> log, List<ClientOperati
 
     /** Returns the part that a log which has ended early can judge: without the answers of later revisions. */
     public History upToEndOfLog() {
-        long last = log.isEmpty() ? firstRevision - 1 : log.get(log.size() - 1).revision();
+        long last = log.isEmpty() ? firstRevision - 1 : log.getLast().revision();
         return new History(
                 firstRevision,
                 log,

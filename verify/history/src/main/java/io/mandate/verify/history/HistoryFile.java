@@ -55,7 +55,7 @@ public final class HistoryFile {
         try (Writer out = Files.newBufferedWriter(file)) {
             out.write(FORMAT + "\nfirst " + history.firstRevision() + "\n");
             for (ClientOperation operation : operations) {
-                out.write(line(operation, operations.get(0).callNanos()) + "\n");
+                out.write(line(operation, operations.getFirst().callNanos()) + "\n");
             }
             for (LogEntry entry : history.log()) {
                 out.write("event " + entry.key() + " " + words(entry.state()) + "\n");

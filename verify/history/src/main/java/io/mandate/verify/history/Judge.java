@@ -25,7 +25,7 @@ public final class Judge {
             err.println("dev: name one history, as in: ./dev judge FILE [--export DIRECTORY]");
             return BAD_INPUT;
         }
-        Path file = Path.of(arguments.get(0));
+        Path file = Path.of(arguments.getFirst());
         if (!Files.isRegularFile(file)) {
             err.println("dev: " + file + " is no file: name a history, such as one that ./dev nemesis has written");
             return BAD_INPUT;

@@ -83,7 +83,7 @@ final class Lincheck {
         List<List<Call>> threads = new ArrayList<>();
         for (Call call : window) {
             threads.stream()
-                    .filter(thread -> thread.get(thread.size() - 1).returnNanos < call.callNanos)
+                    .filter(thread -> thread.getLast().returnNanos < call.callNanos)
                     .findFirst()
                     .ifPresentOrElse(idle -> idle.add(call), () -> threads.add(new ArrayList<>(List.of(call))));
         }

@@ -72,7 +72,7 @@ final class Findings {
                 found.seeds,
                 found.firstSeeds,
                 kind,
-                found.firstSeeds.get(0),
+                found.firstSeeds.getFirst(),
                 fault.equals(SeededKind.NONE) ? "" : " " + fault,
                 found.firstMessage));
     }

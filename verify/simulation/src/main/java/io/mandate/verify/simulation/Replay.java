@@ -32,7 +32,7 @@ public final class Replay {
                 throw new IllegalArgumentException("expected a simulation, a seed and at most one fault: " + arguments);
             }
             long seed = seed(arguments.get(1));
-            SeededKind kind = SeededKind.named(arguments.get(0));
+            SeededKind kind = SeededKind.named(arguments.getFirst());
             String fault = arguments.size() == 3 ? arguments.get(2) : SeededKind.NONE;
             kind.requireFault(fault);
             run = kind.run(seed, fault, out::println);

@@ -63,7 +63,7 @@ public final class Sweep {
                 throw new IllegalArgumentException(
                         "'" + arguments.get(2) + "' is no number of seeds: name one from 1 to 999999999");
             }
-            String name = arguments.get(0);
+            String name = arguments.getFirst();
             String option = arguments.size() == 4 ? arguments.get(3) : SeededKind.NONE;
             boolean held = true;
             for (SeededKind kind : name.equals("all") ? SeededKind.ofTheLibrary() : Set.of(SeededKind.named(name))) {

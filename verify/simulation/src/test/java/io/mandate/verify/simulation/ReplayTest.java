@@ -74,7 +74,7 @@ class ReplayTest {
         }
         assertThat(exitCode).isEqualTo(Replay.VIOLATED);
         assertThat(lines()).anyMatch(line -> line.contains(" ms ") && line.contains("VIOLATED P3: "));
-        assertThat(lines().get(lines().size() - 1)).startsWith("partitions ").contains(": VIOLATED at ", " ms: P3: ");
+        assertThat(lines().getLast()).startsWith("partitions ").contains(": VIOLATED at ", " ms: P3: ");
     }
 
     @ParameterizedTest

@@ -109,7 +109,8 @@ public final class ChangeSimulation {
         this.application = new Application(scene, !oldRelease, locks);
         this.failedMoves = new FailedMoves(scene, application);
         this.replicas = random.nextInt(1, 4);
-        this.deployment = new Deployment(stores.get(0), NAMES.get(0), hasJobs() && scene.oneIn(4), Optional.empty());
+        this.deployment =
+                new Deployment(stores.getFirst(), NAMES.getFirst(), hasJobs() && scene.oneIn(4), Optional.empty());
     }
 
     /** The result of a run. */
@@ -237,7 +238,7 @@ public final class ChangeSimulation {
         goBack(what, backup);
         pass(10);
         moveWithoutSource(deployment);
-        settle(!backup.equals(taken.get(taken.size() - 1)));
+        settle(!backup.equals(taken.getLast()));
     }
 
     private List<Backup> backupsOfStore() {
@@ -316,7 +317,7 @@ public final class ChangeSimulation {
         }
         if (scene.oneIn(3)) {
             announce("restarts of an old deployment", deployment);
-            Instance late = start(deployment, old.get(0).isOfOldRelease() ? Build.OLD_RELEASE : Build.TODAY);
+            Instance late = start(deployment, old.getFirst().isOfOldRelease() ? Build.OLD_RELEASE : Build.TODAY);
             stragglers.add(late);
             pass(6);
             if (!lasting) {
@@ -342,7 +343,7 @@ public final class ChangeSimulation {
 
     private void awaitReady(List<Instance> started) {
         if (!await(() -> started.stream().allMatch(Instance::isReady), STEP_MAX)) {
-            scene.violations().add("Progress: the move to " + started.get(0).deployment() + " does not end");
+            scene.violations().add("Progress: the move to " + started.getFirst().deployment() + " does not end");
         }
     }
 

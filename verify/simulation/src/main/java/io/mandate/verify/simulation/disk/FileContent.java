@@ -56,7 +56,7 @@ final class FileContent {
      */
     int read(ByteBuffer into, int position, boolean asWritten) {
         int start = into.position();
-        int count = Math.max(0, Math.min(into.remaining(), size - position));
+        int count = Math.clamp(size - position, 0, into.remaining());
         into.put(bytes, Math.min(position, size), count);
         for (Flip flip : flips) {
             if (!asWritten && flip.position >= position && flip.position < position + count) {

@@ -342,7 +342,7 @@ public final class ElectionSimulation {
 
     /** Histories decide nothing, so one is enough. */
     int historyLength(String election) {
-        return election.equals(elections.get(0)) ? 4 : 0;
+        return election.equals(elections.getFirst()) ? 4 : 0;
     }
 
     List<String> elections() {
@@ -419,7 +419,7 @@ public final class ElectionSimulation {
             }
         }
         // One resource: writes overtake each other more often than on many.
-        if (term.election().equals(elections.get(0))) {
+        if (term.election().equals(elections.getFirst())) {
             writes.maybeWrite(host, term.election(), term);
         }
     }

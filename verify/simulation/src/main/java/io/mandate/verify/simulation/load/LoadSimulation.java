@@ -209,7 +209,7 @@ public final class LoadSimulation {
             queues.add(new ServiceQueue(time, plan.queue()));
         }
         VirtualScheduler process = new VirtualScheduler(time, name, random.nextDouble(0.995, 1.005));
-        LeaseStore queued = queues.get(queues.size() - 1).before(store.client(process), process);
+        LeaseStore queued = queues.getLast().before(store.client(process), process);
         LeaseStore client = plan.emulated()
                 ? process.emulatedLeases(new RecordsInKeys(queued, false), 0.01, random.nextLong())
                 : queued;

@@ -86,7 +86,7 @@ final class PlanChecker {
         revision = store.revision();
         remember(members, store.entries(PartitionSimulation.MEMBERS));
         remember(settings, store.entries(PartitionSimulation.SETTINGS));
-        Optional<Entry> unleased = members.get(members.size() - 1).stream()
+        Optional<Entry> unleased = members.getLast().stream()
                 .filter(member -> member.leaseId() == 0)
                 .findFirst();
         if (unleased.isPresent()) {
@@ -112,7 +112,7 @@ final class PlanChecker {
     }
 
     private static void remember(List<List<Entry>> all, List<Entry> now) {
-        if (all.isEmpty() || !all.get(all.size() - 1).equals(now)) {
+        if (all.isEmpty() || !all.getLast().equals(now)) {
             all.add(now);
         }
     }

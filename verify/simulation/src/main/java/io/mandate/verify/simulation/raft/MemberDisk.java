@@ -74,7 +74,7 @@ final class MemberDisk {
             ready.hardState().ifPresent(changed -> hardState = changed);
             List<Entry> added = ready.entries();
             if (!added.isEmpty()) {
-                entries.tailMap(added.get(0).index(), true).clear();
+                entries.tailMap(added.getFirst().index(), true).clear();
                 added.forEach(entry -> entries.put(entry.index(), entry));
             }
         }

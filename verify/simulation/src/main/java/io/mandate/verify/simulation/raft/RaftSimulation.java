@@ -224,7 +224,7 @@ public final class RaftSimulation {
             learners.add(member);
         }
         if (random.nextInt(3) == 0 && voters.size() > 2) {
-            voters.remove(0); // the second change at once, which is refused
+            voters.removeFirst(); // the second change at once, which is refused
         }
         if (voters.size() >= votersMin) {
             core.changeMembers(new Configuration(voters, learners));

@@ -392,7 +392,7 @@ final class SimulatedMember {
         if (!ready.entries().isEmpty()
                 && running.status().leader() == id
                 && ready.hardState().isEmpty()) {
-            checker.appended(id, disk.lastIndex(), ready.entries().get(0));
+            checker.appended(id, disk.lastIndex(), ready.entries().getFirst());
         }
         disk.write(ready, ready.restored().isPresent() ? state : null);
         if (running.acknowledgedByAll().index() > acknowledgedByAll.index()) {
@@ -415,7 +415,7 @@ final class SimulatedMember {
                     disk.force();
                     write.durableMessages().forEach(network::send);
                 }
-                long last = writes.get(writes.size() - 1).number();
+                long last = writes.getLast().number();
                 post(running -> running.persisted(last));
                 force();
             });

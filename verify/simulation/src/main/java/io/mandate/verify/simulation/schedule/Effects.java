@@ -98,7 +98,7 @@ final class Effects {
             violations.add("Lost: " + job + " has never run");
             return;
         }
-        for (long second = begins.get(0).at / 1_000 + 1; second * 1_000 <= until; second++) {
+        for (long second = begins.getFirst().at / 1_000 + 1; second * 1_000 <= until; second++) {
             long slot = second;
             if (!committed.containsKey(slot * 1_000)
                     && !excused.contains(slot)
@@ -106,7 +106,7 @@ final class Effects {
                 violations.add("Lost: the slot of " + job + " at " + slot + " s has had no effect");
             }
         }
-        if (begins.get(begins.size() - 1).at < until - 60_000) {
+        if (begins.getLast().at < until - 60_000) {
             violations.add("Progress: " + job + " does not run any more");
         }
     }

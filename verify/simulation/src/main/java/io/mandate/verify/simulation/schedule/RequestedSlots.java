@@ -45,12 +45,12 @@ final class RequestedSlots {
 
     Request request(Instant now) {
         requests.add(new Request(now));
-        return requests.get(requests.size() - 1);
+        return requests.getLast();
     }
 
     Request sweep(Instant now) {
         sweeps.add(new Request(now));
-        return sweeps.get(sweeps.size() - 1);
+        return sweeps.getLast();
     }
 
     void close(Instant slot, Instant now) {

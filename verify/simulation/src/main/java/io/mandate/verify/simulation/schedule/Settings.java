@@ -107,7 +107,7 @@ record Settings(Map<Setting, Object> changed) {
     }
 
     Object get(Setting setting) {
-        return changed.getOrDefault(setting, setting.choices.get(0));
+        return changed.getOrDefault(setting, setting.choices.getFirst());
     }
 
     int number(Setting setting) {

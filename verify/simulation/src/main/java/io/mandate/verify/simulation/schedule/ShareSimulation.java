@@ -209,8 +209,8 @@ public final class ShareSimulation {
     private void forgetAndStartAnew() {
         isDeploying = true;
         if (random.nextBoolean()) {
-            trace.event(instances.get(0).process, "FAULT: freezes");
-            instances.get(0).process.pause(random.nextLong(60 * SECOND));
+            trace.event(instances.getFirst().process, "FAULT: freezes");
+            instances.getFirst().process.pause(random.nextLong(60 * SECOND));
         }
         List.copyOf(instances.subList(random.nextInt(2), instances.size())).forEach(this::stop);
         time.after(

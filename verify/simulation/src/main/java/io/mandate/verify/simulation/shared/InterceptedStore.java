@@ -44,7 +44,7 @@ public abstract class InterceptedStore extends ForwardingStore {
     protected abstract <A> CompletionStage<A> intercept(Request request, Supplier<CompletionStage<A>> send);
 
     private static Request batch(Operation operation, List<String> keys) {
-        return new Request(operation, keys.isEmpty() ? "" : keys.get(0), keys.size());
+        return new Request(operation, keys.isEmpty() ? "" : keys.getFirst(), keys.size());
     }
 
     @Override

@@ -93,7 +93,7 @@ public final class TermChecker {
     /** The holder of a term has found it valid at this instant. */
     public void foundValid(Term term) {
         List<Held> others = valid.getOrDefault(term.election(), List.of());
-        Term last = others.isEmpty() ? term : others.get(others.size() - 1).term;
+        Term last = others.isEmpty() ? term : others.getLast().term;
         if (last.token() > term.token() && !takenByOperator.test(term)) {
             violations.add("E9: " + term + " is still valid after " + last + " was");
         }

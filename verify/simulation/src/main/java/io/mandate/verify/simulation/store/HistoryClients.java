@@ -110,7 +110,7 @@ final class HistoryClients {
                 tell(this, "refused: " + refused.reason());
             } else if (answer instanceof Outcome.Decided decided && !decided.succeeded()) {
                 outcome = ClientOperation.Outcome.REFUSED;
-                seen = seen(decided.outcomes().get(0));
+                seen = seen(decided.outcomes().getFirst());
                 seenRevisions.merge(key, seen.modRevision(), Math::max);
                 tell(this, "has changed: " + describe(seen));
             } else {
@@ -167,7 +167,7 @@ final class HistoryClients {
 
     private static KeyVersion seen(Outcome ranged) {
         List<KeyValue> found = ((Outcome.Ranged) ranged).keyValues();
-        return found.isEmpty() ? KeyVersion.ABSENT : versionOf(found.get(0));
+        return found.isEmpty() ? KeyVersion.ABSENT : versionOf(found.getFirst());
     }
 
     private void tell(Object request, String answer) {
@@ -304,7 +304,7 @@ final class HistoryClients {
         }
         List<Violation> violations = HistoryChecker.check(log, checker.firstRevision(), operations);
         if (!violations.isEmpty()) {
-            Violation first = violations.get(0);
+            Violation first = violations.getFirst();
             environment.timeline.violated(
                     invariant(first.rule()), "group " + group + ": " + first + lincheck(log, operations));
         }

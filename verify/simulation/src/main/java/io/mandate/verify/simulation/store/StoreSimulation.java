@@ -115,7 +115,7 @@ public final class StoreSimulation {
     }
 
     private Cluster latest() {
-        return clusters.get(clusters.size() - 1);
+        return clusters.getLast();
     }
 
     /** Runs the seed. */
@@ -166,7 +166,7 @@ public final class StoreSimulation {
         cluster.runFor(FAULTY_MILLIS);
         cluster.finish(() -> true);
         if (cluster.environment.hasLongLeases && cluster.environment.random.nextInt(4) == 0) {
-            cluster.workload.groups().get(0).holders().requireEndDespiteNewLeader(0, cluster.progress);
+            cluster.workload.groups().getFirst().holders().requireEndDespiteNewLeader(0, cluster.progress);
         }
     }
 
