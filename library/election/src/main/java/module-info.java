@@ -35,8 +35,6 @@ module io.mandate.election {
             io.mandate.store.kubernetes,
             io.mandate.store.mongodb;
 
-    // Deprecated forwards (UPGRADING.md).
-    exports io.mandate.election.schedule;
     exports io.mandate.election.internal to
             io.mandate.testkit;
     exports io.mandate.election.internal.elections.loop to

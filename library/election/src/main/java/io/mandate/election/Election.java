@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @apiNote For applications.
  */
-public final class Election extends ElectionForwards implements AutoCloseable {
+public final class Election implements AutoCloseable {
     static {
         ElectionAccess.install(election -> election.schedules.drivers());
     }
@@ -109,7 +109,6 @@ public final class Election extends ElectionForwards implements AutoCloseable {
      * Waits until this candidate leads, runs work that has no result, and releases the election. The work is repeated,
      * and exceptions are thrown, as in {@link #whileLeading}.
      */
-    @Override
     public void runWhileLeading(TermAction work) throws InterruptedException {
         whileLeading(withoutResult(work));
     }
@@ -132,7 +131,6 @@ public final class Election extends ElectionForwards implements AutoCloseable {
      * Starts to campaign without blocking, and runs work that has no result when this candidate leads. The returned
      * future behaves like the future of {@link #whileLeadingAsync}.
      */
-    @Override
     public CompletableFuture<@Nullable Void> runWhileLeadingAsync(TermAction work) {
         return whileLeadingAsync(withoutResult(work));
     }

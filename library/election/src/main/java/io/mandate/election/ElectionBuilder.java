@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @apiNote For applications.
  */
-public final class ElectionBuilder extends ElectionBuilderForwards {
+public final class ElectionBuilder {
     private static final TermListener NO_LISTENER = new TermListener() {};
 
     private static final Duration TTL_DEFAULT = Duration.ofSeconds(5);
@@ -177,7 +177,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      * the next candidate can lead. The work may still be running then, so its writes need a guard. By default the
      * election is released only after the work has returned, even if the work ignores the interruption.
      */
-    @Override
     public ElectionBuilder releaseWhenDrainTimesOut() {
         this.releasesWhenDrainTimesOut = true;
         return this;
@@ -187,7 +186,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      * Sets whether the candidate leaves the election automatically when the JVM shuts down; the default is true. With
      * false, the caller must close the candidate, and its schedules do not keep the JVM alive.
      */
-    @Override
     public ElectionBuilder shutdownHook(boolean enabled) {
         this.shutdownHook = enabled;
         return this;
@@ -228,7 +226,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      * Sets the runtime that owns the threads and the lease, and that closes the candidate when the runtime is closed.
      * The default is {@link ElectionRuntime#ofProcess()}.
      */
-    @Override
     public ElectionBuilder runtime(ElectionRuntime runtime) {
         this.runtime = Objects.requireNonNull(runtime, "runtime");
         return this;

@@ -11,11 +11,6 @@ package io.mandate.election;
  * @apiNote For applications.
  */
 public record ElectionHealth(State state, String storeFailure, String refusal) {
-    /** Creates the health of a candidate that has no refusal. */
-    public ElectionHealth(State state, String storeFailure) {
-        this(state, storeFailure, "");
-    }
-
     /** The states of a candidate. */
     public enum State {
         /** The candidate does not campaign. */
@@ -24,32 +19,5 @@ public record ElectionHealth(State state, String storeFailure, String refusal) {
         CAMPAIGNING,
         /** The candidate leads. Call {@link Term#requireValid} before you act as the leader. */
         LEADING
-    }
-
-    /** @deprecated use {@link State} */
-    @Deprecated
-    public enum Standing {
-        /** Replaced by {@link State#NOT_CAMPAIGNING}. */
-        OUT,
-        /** Replaced by {@link State#CAMPAIGNING}. */
-        CAMPAIGNING,
-        /** Replaced by {@link State#LEADING}. */
-        LEADING
-    }
-
-    /**
-     * @deprecated use the constructor with a {@link State}
-     */
-    @Deprecated
-    public ElectionHealth(Standing standing, String storeFailure) {
-        this(standing == Standing.OUT ? State.NOT_CAMPAIGNING : State.valueOf(standing.name()), storeFailure);
-    }
-
-    /**
-     * @deprecated use {@link #state}
-     */
-    @Deprecated
-    public Standing standing() {
-        return state == State.NOT_CAMPAIGNING ? Standing.OUT : Standing.valueOf(state.name());
     }
 }

@@ -93,8 +93,7 @@ public final class Jobs {
      *
      * <p>The runs before the latest run take at most 8 KiB in the store, and have their lateness and duration in whole
      * milliseconds. If long failure texts exceed that size, the oldest runs are left out; the unsuccessful runs that
-     * are kept for each day are left out last. An instance of 0.0.4 or earlier keeps only the latest run when it writes
-     * the job.
+     * are kept for each day are left out last.
      *
      * @throws IllegalArgumentException if no schedule can have this name
      */

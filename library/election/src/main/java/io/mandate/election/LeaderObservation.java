@@ -7,8 +7,7 @@ import io.mandate.election.internal.elections.candidate.Observer;
  *
  * @apiNote For applications.
  */
-@SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
-public final class LeaderObservation implements Observation {
+public final class LeaderObservation implements AutoCloseable {
     private final Observer observer;
 
     LeaderObservation(Observer observer) {

@@ -7,9 +7,8 @@ import java.util.concurrent.CancellationException;
  * this process does not {@linkplain ElectionMove#follow follow}. The message names the move. Further attempts fail too,
  * unless the lock is moved back.
  *
- * <p>A future that has failed with this exception counts as cancelled. Since Java 23, its {@code get} and {@code join}
- * throw a plain {@link CancellationException} with this exception as the cause; {@link #rethrowFrom} handles both
- * forms.
+ * <p>A future that has failed with this exception counts as cancelled. Its {@code get} and {@code join} therefore throw
+ * a plain {@link CancellationException} with this exception as the cause, which {@link #rethrowFrom} unwraps.
  *
  * @apiNote For applications.
  */

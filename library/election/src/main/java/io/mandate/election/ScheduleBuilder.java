@@ -1,6 +1,5 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.elections.runtime.ScheduleAccess;
 import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.driver.ScheduleSettings;
@@ -250,8 +249,7 @@ public final class ScheduleBuilder {
                         spread,
                         partitions,
                         partitionsAtOnce,
-                        Optional.empty(),
-                        Compatibility.isEarlier() && !policy.runsLast()),
+                        Optional.empty()),
                 work));
     }
 }

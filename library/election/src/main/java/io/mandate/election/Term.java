@@ -103,16 +103,6 @@ public final class Term {
         return state.resignRequested();
     }
 
-    /**
-     * Ends this term, because a resource has seen a larger token.
-     *
-     * @deprecated throw {@link io.mandate.election.guard.StaleTokenException#of}, which ends the term too
-     */
-    @Deprecated
-    public void superseded() {
-        state.superseded();
-    }
-
     @Override
     public String toString() {
         return state.toString();

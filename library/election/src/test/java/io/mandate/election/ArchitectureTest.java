@@ -27,14 +27,11 @@ import java.util.stream.Stream;
 @AnalyzeClasses(packages = "io.mandate.election", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     /** What a service begins with: these use the drivers, and nothing below uses them. */
-    @SuppressWarnings("deprecation") // The deprecated aliases have their layer too.
     private static final DescribedPredicate<JavaClass> FACADES = belongToAnyOf(
             Election.class,
             ElectionBuilder.class,
-            ElectionBuilderForwards.class,
             ElectionMove.class,
             MoveFollower.class,
-            RuntimeSource.class,
             ElectionRuntime.class,
             Leadership.class,
             LeaderObservation.class,
@@ -59,8 +56,7 @@ class ArchitectureTest {
             .consideringOnlyDependenciesInLayers()
             .ensureAllClassesAreContainedInArchitecture()
             .layer("API")
-            .definedBy(FACADES.or(
-                    in(".job", ".partition", ".guard.*..", ".spi", ".schedule", ".internal.elections.runtime")))
+            .definedBy(FACADES.or(in(".job", ".partition", ".guard.*..", ".spi", ".internal.elections.runtime")))
             .layer("moves")
             .definedBy(in(".internal.moves"))
             .layer("jobs")

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A store that forwards requests to another store. Override methods to change the store's behaviour in a test. Batch
+ * A store that delegates requests to another store. Override methods to change the store's behaviour in a test. Batch
  * methods such as {@code readAll} keep their default implementations, which call the single-key methods of this class.
  *
  * <p>This class is as thread-safe as the store that it wraps.
@@ -24,7 +24,7 @@ public class ForwardingStore implements LeaseStore {
     protected final LeaseStore inner;
 
     /**
-     * Creates a store that forwards to {@code inner}. Closing this store also closes {@code inner}.
+     * Creates a store that delegates to {@code inner}. Closing this store also closes {@code inner}.
      *
      * @param inner the store that receives the requests
      */

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  *
  * @apiNote For applications.
  */
-public final class InMemoryStore extends PlantingForwards implements LeaseStore {
+public final class InMemoryStore implements LeaseStore {
     /** The limit of open watches for each connection. A test that needs more has forgotten to close them. */
     static final int WATCHES_MAX = 10_000;
 
@@ -56,7 +56,6 @@ public final class InMemoryStore extends PlantingForwards implements LeaseStore 
     }
 
     /** Makes the store violate its contract in the given way, to verify that a test detects the fault. */
-    @Override
     public void plant(PlantedStoreFault fault) {
         keyspace.plant(fault);
     }

@@ -100,7 +100,7 @@ public final class LossyProxy implements AutoCloseable {
     }
 
     /**
-     * Forwards the next request that matches a predicate, and closes its connection when the server responds.
+     * Relays the next request that matches a predicate, and closes its connection when the server responds.
      *
      * @param request tests each chunk of data that is read from a client, decoded as ISO 8859-1
      */

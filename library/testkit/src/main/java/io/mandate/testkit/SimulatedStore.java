@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
  *
  * @apiNote For applications.
  */
-public final class SimulatedStore extends PlantingForwards {
+public final class SimulatedStore {
     static final StoreGuarantees GUARANTEES =
             new StoreGuarantees("the simulated store", StoreGuarantees.Expiry.STORE, 100, 1, true, true);
 
@@ -77,7 +77,6 @@ public final class SimulatedStore extends PlantingForwards {
     }
 
     /** Makes the store violate its contract in the given way, to verify that a test detects the fault. */
-    @Override
     public void plant(PlantedStoreFault fault) {
         keyspace.plant(fault);
     }

@@ -1,6 +1,5 @@
 package io.mandate.testkit;
 
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.TermOrigin;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +42,6 @@ final class StoreIdentity {
         synchronized (HOLDERS) {
             if (id == 0) {
                 StoreIdentity ended = HOLDERS.stream()
-                        .filter(other -> !Compatibility.names("0.0.4"))
                         .filter(other -> other.madeAtLastCampaign < number && (other.closed || !other.hasCandidates))
                         .findFirst()
                         .orElse(HOLDERS.size() == IDS ? HOLDERS.get(IDS - 1) : null);

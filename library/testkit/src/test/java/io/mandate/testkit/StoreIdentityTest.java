@@ -7,7 +7,6 @@ import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.StaleTokenException;
-import io.mandate.election.spi.Frameworks;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -42,17 +41,6 @@ class StoreIdentityTest {
                 InMemoryStore other = SimulatedStore.inMemory()) {
             writeFrom(old);
             assertThatThrownBy(() -> writeFrom(other)).isInstanceOf(StaleTokenException.class);
-        }
-    }
-
-    @Test
-    void likeRelease004EachStoreIsToldApart() {
-        Runnable takeBack = Frameworks.behaveLike("0.0.4");
-        try {
-            writeFrom(SimulatedStore.inMemory());
-            assertThatThrownBy(() -> writeFrom(SimulatedStore.inMemory())).isInstanceOf(StaleTokenException.class);
-        } finally {
-            takeBack.run();
         }
     }
 

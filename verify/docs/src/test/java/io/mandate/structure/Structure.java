@@ -8,7 +8,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -118,10 +117,6 @@ final class Structure {
     private static boolean createsWhatIsBelow(JavaClass type) {
         if (type.getEnclosingClass().isPresent()) {
             return createsWhatIsBelow(type.getEnclosingClass().get());
-        }
-        // The deprecated forwards belong to the builder that inherits them.
-        if (Set.of("ElectionBuilderForwards", "RuntimeSource").contains(type.getSimpleName())) {
-            return true;
         }
         return type.getDirectDependenciesFromSelf().stream()
                 .anyMatch(dependency ->

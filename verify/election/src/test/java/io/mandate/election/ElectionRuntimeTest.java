@@ -178,7 +178,6 @@ class ElectionRuntimeTest {
     @Tag("slow")
     void theClassLoaderOfTheLibraryCanBeUnloadedAfterClosing() throws Exception {
         WeakReference<ClassLoader> unloaded = new WeakReference<>(useInAClassLoader());
-        assertThat(new LastLinked("")).isEqualTo(new LastLinked("")).hasSameHashCodeAs(new LastLinked(""));
         while (unloaded.get() != null) {
             assertThat(Thread.interrupted()).as("the time is over").isFalse();
             clearSoftReferences();
@@ -196,9 +195,6 @@ class ElectionRuntimeTest {
             // All soft references have been cleared.
         }
     }
-
-    /** Before JDK 18, the JDK keeps the classes in the last record whose equals() was linked (JDK-8078641). */
-    private record LastLinked(String component) {}
 
     private static ClassLoader useInAClassLoader() throws ReflectiveOperationException {
         ClassLoader application = new ApplicationClassLoader();

@@ -3,15 +3,12 @@ package io.mandate.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The history of a job through changes of its leader, in virtual time. */
 class JobHistoryTest {
-    private static final String RECORD = "mandate/history/shop/job/=bill/state";
-
     @AutoClose
     private final VirtualFleet fleet = new VirtualFleet();
 
@@ -48,17 +45,5 @@ class JobHistoryTest {
         fleet.runUntil(3_600);
 
         assertKeepsTheFailure(second, "b");
-    }
-
-    @Test
-    void theLeaderRestoresTheRunsThatAnEarlierReleaseHasDropped() {
-        Election leader = failingInSecondTwo("a");
-        fleet.time.runFor(Duration.ofMillis(10_500));
-        String record = fleet.store.entries(RECORD).get(0).value();
-        fleet.store.operatorWrites(RECORD, record.replaceAll("\nhistory-1.*", ""));
-        assertThat(fleet.soon(leader.jobs().history("bill"))).hasSize(1);
-        fleet.runUntil(60);
-
-        assertKeepsTheFailure(leader, "a");
     }
 }

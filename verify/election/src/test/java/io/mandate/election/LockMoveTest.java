@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.internal.moves.Mover;
-import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
@@ -126,27 +125,6 @@ class LockMoveTest {
 
         a.assertLeftBehind("payout");
         a.assertLeftBehind("order/7");
-    }
-
-    @Test
-    void likeRelease004AMovedLockSeemsBusyAndAHeldOneFailsNoMove() {
-        Runnable takeBack = Frameworks.behaveLike("0.0.4");
-        try {
-            fleet.soon(a.acquire(a.old, "order/7"));
-
-            CompletableFuture<Boolean> moved =
-                    mover.move().timeout(Duration.ofSeconds(5)).runAsync();
-            pass(20);
-            CompletableFuture<LockHandle> leftBehind = b.acquire(b.old, "payout");
-            CompletableFuture<LockHandle> stillHeld = b.acquire(b.next, "order/7");
-            pass(20);
-
-            assertThat(moved).isCompletedWithValue(true);
-            assertThat(leftBehind).isNotDone();
-            assertThat(stillHeld).isNotDone();
-        } finally {
-            takeBack.run();
-        }
     }
 
     @Test

@@ -22,7 +22,9 @@ class PriorityAndWorkTest {
 
     private final List<String> leaders = new ArrayList<>();
 
-    /** @param rank as {@code priority/weight/essential}; without the last part, the key is that of 0.0.3 */
+    /**
+     * @param rank as {@code priority/weight/essential}; without the last part, the key is that of {@code weight(int)}
+     */
     private Election join(String name, String rank) {
         String[] parts = rank.split("/", -1);
         int weight = Integer.parseInt(parts[1]);
@@ -41,7 +43,7 @@ class PriorityAndWorkTest {
         "one more bean beats a priority, 100/2/0, 0/3/1, 0/1/0, b",
         "a priority without any work does not count, 100/0/0, 0/1/0, 5/1/0, c",
         "a candidate between the two does not make them take turns, 100/1/1, 0/5/1, 0/3/0, a",
-        "beside 0.0.3 all go by weights, 100/1, 0/2/0, 100/1/0, b"
+        "beside a plain weight all go by weights, 100/1, 0/2/0, 100/1/0, b"
     })
     void oneCandidateLeadsForGoodInWhicheverOrderTheyJoin(String rule, String a, String b, String c, String leader) {
         List<String> ranks = List.of(a, b, c);
@@ -61,7 +63,7 @@ class PriorityAndWorkTest {
     }
 
     @Test
-    void thePriorityDecidesWhenTheLastKeyOfTheEarlierReleaseIsGone() {
+    void thePriorityDecidesWhenTheLastPlainWeightIsGone() {
         Election old = join("old", "0/1");
         join("main", "100/1/0");
         join("standby", "0/2/0");

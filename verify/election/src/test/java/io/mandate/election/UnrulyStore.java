@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Forwards all requests until a test makes it misbehave. Then no request takes effect, and all fail in the same way.
+ * Delegates all requests until a test makes it misbehave. Then no request takes effect, and all fail in the same way.
  */
 final class UnrulyStore extends ForwardingStore {
     enum Fault {

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * write would make the outer write conflict on every attempt, so the guard would retry the work again and again. (If
  * the inner write belongs to a later term, the fence refuses the outer write instead.)
  *
- * <p>This class is for authors of guards that retry the work after a conflict. Call {@link #refuse(Term)} when a write
- * begins, and run the work through {@link #run(Term, Work)}. The check covers all guards of the resource, but only work
- * on the calling thread. This class is thread-safe.
+ * <p>This class is for authors of guards that retry the work after a conflict. Call {@link #refuse} when a write
+ * begins, and run the work through {@link #run}. The check covers all guards of the resource, but only work on the
+ * calling thread. This class is thread-safe.
  *
  * @apiNote For integrations.
  */
@@ -31,7 +31,7 @@ public final class NestedWrites {
     private record Write(Object resource, Fence term) {}
 
     /** The writes whose guarded work runs on a thread. */
-    private static final ThreadLocal<Set<Write>> UNDER_WAY = new ThreadLocal<>();
+    private static final ScopedValue<Set<Write>> UNDER_WAY = ScopedValue.newInstance();
 
     private final Object resource;
     private final String name;
@@ -53,66 +53,22 @@ public final class NestedWrites {
      * @throws IllegalStateException if the calling thread is running guarded work of this term on this resource
      */
     public void refuse(Term term) {
-        refuse(Fence.of(term));
-    }
-
-    /**
-     * Checks that a write is not nested, by the token alone.
-     *
-     * @deprecated use {@link #refuse(Term)}; this method cannot tell two terms with the same token apart
-     */
-    @Deprecated
-    public void refuse(long token) {
-        refuse(new Fence("", token));
-    }
-
-    private void refuse(Fence term) {
-        Set<Write> underWay = UNDER_WAY.get();
-        if (underWay != null && underWay.contains(new Write(resource, term))) {
+        if (UNDER_WAY.orElse(Set.of()).contains(new Write(resource, Fence.of(term)))) {
             throw new IllegalStateException("a write to " + name + " began within the work of another one, which would"
                     + " conflict with it each time: make all changes on the work's argument, or write after the work");
         }
     }
 
     /**
-     * Runs guarded work on the calling thread. While the work runs, {@link #refuse(Term)} throws for this term and
-     * resource on that thread.
+     * Runs guarded work on the calling thread. While the work runs, {@link #refuse} throws for this term and resource
+     * on that thread.
      *
      * @return the result of the work
      * @throws X if the work throws it
      */
     public <T extends @Nullable Object, X extends Exception> T run(Term term, Work<T, X> work) throws X {
-        return run(Fence.of(term), work);
-    }
-
-    /**
-     * Runs guarded work, and identifies its term by the token alone.
-     *
-     * @deprecated use {@link #run(Term, Work)}; this method cannot tell two terms with the same token apart
-     */
-    @Deprecated
-    public <T extends @Nullable Object, X extends Exception> T run(long token, Work<T, X> work) throws X {
-        return run(new Fence("", token), work);
-    }
-
-    private <T extends @Nullable Object, X extends Exception> T run(Fence term, Work<T, X> work) throws X {
-        Set<Write> underWay = UNDER_WAY.get();
-        if (underWay == null) {
-            underWay = new HashSet<>();
-            UNDER_WAY.set(underWay);
-        }
-        Write write = new Write(resource, term);
-        if (!underWay.add(write)) {
-            // Work that joins the transaction of other work must leave the outer work's entry in place.
-            return work.run();
-        }
-        try {
-            return work.run();
-        } finally {
-            underWay.remove(write);
-            if (underWay.isEmpty()) {
-                UNDER_WAY.remove();
-            }
-        }
+        Set<Write> underWay = new HashSet<>(UNDER_WAY.orElse(Set.of()));
+        underWay.add(new Write(resource, Fence.of(term)));
+        return ScopedValue.where(UNDER_WAY, underWay).call(work::run);
     }
 }

@@ -235,7 +235,7 @@ public final class PartitionedWorkload {
     }
 
     /**
-     * Returns a new router, which looks up the owners of partitions for a process that forwards requests to them. The
+     * Returns a new router, which looks up the owners of partitions for a process that routes requests to them. The
      * caller must close the router.
      */
     public PartitionRouter router() {

@@ -2,7 +2,6 @@ package io.mandate.election.spi;
 
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.Schedule;
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.elections.runtime.RuntimeAccess;
 import io.mandate.election.internal.elections.runtime.ScheduleAccess;
 import java.time.Instant;
@@ -30,33 +29,6 @@ public final class Frameworks {
      */
     public static Schedule schedule(UnaryOperator<Instant> slotAfter) {
         return ScheduleAccess.of(Objects.requireNonNull(slotAfter, "slotAfter"));
-    }
-
-    /**
-     * Returns whether the system property {@code mandate.behave-like} selects the behaviour of release 0.0.2 where
-     * later releases behave differently.
-     */
-    public static boolean behavesLikeEarlierRelease() {
-        return Compatibility.isEarlier();
-    }
-
-    /**
-     * Returns whether the system property {@code mandate.behave-like} names a release, such as {@code 0.0.3}.
-     *
-     * @throws IllegalArgumentException if the property names an unknown release
-     */
-    public static boolean behavesLike(String release) {
-        return Compatibility.names(release);
-    }
-
-    /**
-     * Has the whole process behave as if {@code mandate.behave-like} also named a release, until the returned action is
-     * run. A framework calls this method if its own configuration has the switch.
-     *
-     * @throws IllegalArgumentException if the release is unknown
-     */
-    public static Runnable behaveLike(String release) {
-        return Compatibility.add(release);
     }
 
     /**

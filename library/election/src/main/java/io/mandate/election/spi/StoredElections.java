@@ -98,7 +98,7 @@ public final class StoredElections {
 
     /**
      * Reads whether the move with this name, whose target is this store, has searched its source for locks that are
-     * still held. Moves that release 0.0.4 has made have not searched. The result is false if the store's moves cannot
+     * still held. A move whose record does not say so has not searched. The result is false if the store's moves cannot
      * be read.
      */
     public static CompletionStage<Boolean> hasCarriedLocks(LeaseStore store, String move) {

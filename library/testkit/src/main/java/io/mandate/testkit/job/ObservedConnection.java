@@ -183,7 +183,7 @@ final class ObservedConnection {
 
     /**
      * Returns whether a guard is sending the current statement. Guards use the application's connection, so only the
-     * call stack can tell: the library calls its own statements directly, and forwards the application's calls by
+     * call stack can tell: the library calls its own statements directly, and relays the application's calls by
      * reflection.
      */
     private static boolean isSentByLibrary() {

@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @apiNote For applications.
  */
-@SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
-public final class VirtualScheduler implements Scheduler, io.mandate.election.RuntimeSource {
+public final class VirtualScheduler implements Scheduler {
     /**
      * The maximum number of queued tasks. Exceeding it indicates an endless loop, and throws
      * {@link IllegalStateException}.
@@ -115,15 +114,6 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
     public EmulatedLeases emulatedLeases(CasStore records, double driftBound, long seed) {
         return EmulationAccess.of(
                 new EmulationAccess.Parts(records, new Loop(), driftBound, new SplittableRandom(seed)));
-    }
-
-    /**
-     * @deprecated use {@link #election} or {@link #workload}
-     */
-    @Deprecated
-    @Override
-    public ElectionRuntime electionRuntime(long seed) {
-        return runtime(seed);
     }
 
     private ElectionRuntime runtime(long seed) {

@@ -12,18 +12,17 @@ import java.util.Map;
 
 /**
  * Stores two extra fields in a version of a guarded file: the id of the term that wrote it, and the retentions of its
- * operations. Older releases reject unknown header lines, so these fields are encoded as a dummy first operation, the
- * note, under an id that no caller can use. The note's result consists of lines with tab-separated fields; unknown
- * lines are skipped.
+ * operations. A reader rejects unknown header lines, so these fields are encoded as a dummy first operation, the note,
+ * under an id that no caller can use. The note's result consists of lines with tab-separated fields; unknown lines are
+ * skipped.
  *
  * <pre>
  * writer     42  33554439                       the version that the note was written with, and its writer
  * retention  34560000000  1024  invoice-7  …    milliseconds, count, ids; none for the default retention
  * </pre>
  *
- * <p>An older release copies the note unchanged into the versions that it writes; the version number in the note then
- * shows that the writer is outdated. Such a release never expires the note by age, and drops it first when there are
- * too many operations.
+ * <p>In stored files, a writer that did not know the note may have copied it unchanged into a later version. The
+ * version number in the note then shows that the writer is outdated.
  */
 final class VersionNote {
     private static final String ID = "\tmandate";

@@ -38,26 +38,19 @@ import org.slf4j.LoggerFactory;
  *
  * @apiNote For applications.
  */
-public final class ObjectGuard extends ObjectGuardForwards implements Guard<ObjectDraft> {
+public final class ObjectGuard implements Guard<ObjectDraft> {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectGuard.class);
 
-    /**
-     * The URI of the guarded object. It is null if the guard comes from the deprecated
-     * {@link ObjectGuardBuilder#build()}; each call then passes a URI.
-     */
-    private final @Nullable URI object;
-
+    private final URI object;
     private final ObjectWire wire;
     private final ObjectGuardOptions options;
-    private final Executor executor;
     private final ObjectExchange exchange;
     private final SecureRandom ids = new SecureRandom();
 
-    ObjectGuard(@Nullable URI object, ObjectWire wire, ObjectGuardOptions options, Executor executor) {
+    ObjectGuard(URI object, ObjectWire wire, ObjectGuardOptions options, Executor executor) {
         this.object = object;
         this.wire = wire;
         this.options = options;
-        this.executor = executor;
         this.exchange = new ObjectExchange(wire, executor);
     }
 
@@ -123,7 +116,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
         try {
             return exchange.run(reading());
         } catch (InterruptedException interrupted) {
-            throw interrupted(object(), interrupted);
+            throw interrupted(object, interrupted);
         }
     }
 
@@ -211,7 +204,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
             results.add(result);
             return new WriteOperation.Next(draft.take(), operations.with(operationId, result));
         }));
-        return results.get(results.size() - 1);
+        return results.getLast();
     }
 
     private static WriteOperation.Next unchanged(Version present) {
@@ -219,7 +212,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
     }
 
     private ReadOperation reading() {
-        return new ReadOperation(object(), options, jitter());
+        return new ReadOperation(object, options, jitter());
     }
 
     private WriteOperation writing(Term term, Expected expected, Content content) {
@@ -233,7 +226,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
 
     private WriteOperation changing(Term term, WriteOperation.Choice choice) {
         nested().refuse(term);
-        return new WriteOperation(term, object(), choice, options, jitter(), ids);
+        return new WriteOperation(term, object, choice, options, jitter(), ids);
     }
 
     private <R> R run(Term term, ObjectOperation<R> operation) {
@@ -287,37 +280,16 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
         }
 
         T result() {
-            return results.get(results.size() - 1);
+            return results.getLast();
         }
-    }
-
-    @Override
-    ObjectGuard of(URI other) {
-        return new ObjectGuard(other, wire, options, executor);
-    }
-
-    /** As {@link #update}, but returns the version that was written. */
-    GuardedWrite<StoredObject> replace(Term term, GuardedWork<ObjectDraft, ObjectDraft> work) {
-        return run(term, changing(term, new Update<>(term, work)));
-    }
-
-    CompletableFuture<GuardedWrite<StoredObject>> replaceAsync(Term term, GuardedWork<ObjectDraft, ObjectDraft> work) {
-        return exchange.start(changing(term, new Update<>(term, work)));
-    }
-
-    private URI object() {
-        if (object == null) {
-            throw new IllegalStateException("this guard was built without an object: use build(URI)");
-        }
-        return object;
     }
 
     private NestedWrites nested() {
-        return new NestedWrites(object(), name());
+        return new NestedWrites(object, name());
     }
 
     private String name() {
-        return ObjectRequest.name(object());
+        return ObjectRequest.name(object);
     }
 
     /**

@@ -10,11 +10,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A builder for guards of objects; {@link ObjectGuard#on} returns one. {@link #build(URI)} validates the settings, and
- * the message of its exception names the setting, its bounds and the remedy. This class is not thread-safe.
+ * A builder for guards of objects; {@link ObjectGuard#on} returns one. {@link #build} validates the settings, and the
+ * message of its exception names the setting, its bounds and the remedy. This class is not thread-safe.
  *
  * @apiNote For applications.
  */
@@ -111,20 +110,7 @@ public final class ObjectGuardBuilder {
      * @throws IllegalArgumentException if a setting is out of its bounds
      */
     public ObjectGuard build(URI object) {
-        return guard(Objects.requireNonNull(object, "object"));
-    }
-
-    /**
-     * Builds a guard that has no object of its own. Only the read and write methods that take a URI work on this guard.
-     *
-     * @deprecated use {@link #build(URI)}
-     */
-    @Deprecated
-    public ObjectGuard build() {
-        return guard(null);
-    }
-
-    private ObjectGuard guard(@Nullable URI object) {
+        Objects.requireNonNull(object, "object");
         ObjectGuardOptions options = new ObjectGuardOptions(
                 metadataPrefix, etags, contentBytesMax, requestTimeout, operationTimeout, keptHeaders);
         return new ObjectGuard(object, new ObjectWire(client, options, signer), options, executor);

@@ -79,7 +79,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @apiNote For applications.
  */
-public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connection> {
+public final class JdbcGuard implements Guard<Connection> {
     /**
      * The limit of attempts of a write. With their pauses, the attempts take about a second. They let a write lose one
      * conflict against each of about ten other writers.
@@ -188,9 +188,9 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     }
 
     /**
-     * Fences the caller's transaction as {@link #fence(Term, Connection)} does, and returns an object with which the
-     * caller {@linkplain FencedTransaction#confirm confirms} the fence just before the commit. Prefer this method,
-     * unless every {@code SQLException} in the transaction leads to a rollback.
+     * Fences the caller's transaction as {@link #fence} does, and returns an object with which the caller
+     * {@linkplain FencedTransaction#confirm confirms} the fence just before the commit. Prefer this method, unless
+     * every {@code SQLException} in the transaction leads to a rollback.
      */
     public FencedTransaction enter(Term term, Connection connection) throws SQLException {
         FencedTransaction fenced = transaction(term);
@@ -231,7 +231,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * @throws IllegalArgumentException if auto-commit is on, because the lock would be released before the next
      *     statement
      */
-    @Override
     public void fence(Term term, Connection connection) throws SQLException {
         resource.fence(term, connection);
     }

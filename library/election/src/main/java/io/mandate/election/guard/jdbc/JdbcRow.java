@@ -182,14 +182,6 @@ public final class JdbcRow {
         }
     }
 
-    /** @deprecated use {@link #update(Term, Connection, Map)} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency.
-    public boolean update(Connection connection, Term term, Map<String, ? extends @Nullable Object> values)
-            throws SQLException {
-        return update(term, connection, values);
-    }
-
     /**
      * Runs the UPDATE, and returns its row count.
      *

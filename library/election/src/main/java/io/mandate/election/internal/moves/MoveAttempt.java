@@ -1,6 +1,5 @@
 package io.mandate.election.internal.moves;
 
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.elections.origin.MovePhase;
 import io.mandate.election.internal.elections.origin.MoveRecord;
@@ -166,7 +165,7 @@ final class MoveAttempt {
                 .filter(sides -> !sides.source.equals(sides.target))
                 .map(Sides::source)
                 .toList();
-        if (move.isFollowed() || sources.isEmpty() || Compatibility.names("0.0.4")) {
+        if (move.isFollowed() || sources.isEmpty()) {
             return Steps.none();
         }
         List<String> names = sources.stream().map(Side::name).toList();

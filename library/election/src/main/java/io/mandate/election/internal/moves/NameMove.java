@@ -53,7 +53,7 @@ record NameMove(Side source, Side.State from, Side target, Side.State to, Transi
                                 .text());
     }
 
-    /** Stops the processes that do not read the departure: leaders of release 0.0.3, and the members of a workload. */
+    /** Marks the jobs as moved away, and stops the members of a workload, which do not read the departure. */
     CompletionStage<Void> clearSource() {
         return isInPlace()
                 ? Steps.none()

@@ -30,10 +30,7 @@ import java.util.stream.Stream;
  * that it has taken. Thread-safe.
  */
 record Side(LeaseStore store, String name, ElectionHolds holds) {
-    /**
-     * The token that marks a job as moved away. A leader of release 0.0.3 knows nothing of moves, but runs no job whose
-     * token is larger than the leader's own.
-     */
+    /** The token that marks a job as moved away. No leader runs a job whose token is larger than its own. */
     static final long TOKEN_OF_DEPARTED = Long.MAX_VALUE;
 
     /**

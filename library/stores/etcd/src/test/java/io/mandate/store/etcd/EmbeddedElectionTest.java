@@ -134,7 +134,7 @@ class EmbeddedElectionTest {
             Term second = terms.poll(20, TimeUnit.SECONDS);
             assertThat(interrupted).isTrue();
             assertThat(second.token()).isGreaterThan(first.token());
-            assertThat(election.health()).isEqualTo(new ElectionHealth(ElectionHealth.State.LEADING, ""));
+            assertThat(election.health()).isEqualTo(new ElectionHealth(ElectionHealth.State.LEADING, "", ""));
             finish.countDown();
             soon(done);
         }

@@ -8,7 +8,6 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.jdbc.Enforcement;
 import io.mandate.election.guard.jdbc.GuardFunctions;
 import io.mandate.election.guard.jdbc.JdbcGuard;
-import io.mandate.election.spi.Frameworks;
 import io.mandate.election.spi.TermText;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -95,21 +94,6 @@ class GuardSchemaTest {
             assertThatThrownBy(() -> runScript(url(app), functions().script()))
                     .hasMessageContainingAll(ops + ".mandate_fence", "--schema");
             assertThat(tablesIn(app)).isEqualTo("0");
-        }
-
-        @Test
-        void likeRelease004TheyGetTablesAndAWarning() throws SQLException {
-            guardOfOps();
-
-            Runnable takeBack = Frameworks.behaveLike("0.0.4");
-            try {
-                GuardFunctions.install(in(app));
-            } finally {
-                takeBack.run();
-            }
-
-            assertThat(tablesIn(app)).isEqualTo("2");
-            assertThat(warningsOfOps()).isNotEmpty();
         }
 
         @Test

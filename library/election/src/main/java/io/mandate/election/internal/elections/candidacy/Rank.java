@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A candidate's priority, weight and hand-over request. They are encoded in the suffix of its key, so that listing the
  * queue shows who should lead. The weight measures how much work the candidate has.
  *
- * <p>The suffix is {@code -n<essential>-w<weight>-p<priority>}, where a weight or priority of 0 is omitted. Older
- * releases ignore the optional {@code -n}. A candidate that requests a hand-over ends its key with
- * {@code -t<priority>-p100}, which a leader of an older release reads as the highest priority.
+ * <p>The suffix is {@code -n<essential>-w<weight>-p<priority>}, where a weight or priority of 0 is omitted. The
+ * {@code -n} is optional. A candidate that requests a hand-over ends its key with {@code -t<priority>-p100}.
  *
  * @param priority 0 to {@value CandidacyOptions#PRIORITY_MAX}
  * @param weight 0 to {@value CandidacyOptions#WEIGHT_MAX}

@@ -12,9 +12,9 @@ import java.util.List;
  * Those candidates come first, by priority and then by weight. The others follow, by weight and then by priority. So
  * with equal priorities the heaviest candidate leads.
  *
- * <p>If any key has a weight but no essential weight, all candidates are ordered by weight first. That key may belong
- * to release 0.0.3, which uses this order, and two candidates with different orders could give way to each other for
- * ever.
+ * <p>If any key has a weight but no essential weight, all candidates are ordered by weight first. That is what
+ * {@code ElectionBuilder.weight(int)} promises, and all candidates must use the same order, or two of them could give
+ * way to each other for ever.
  */
 final class Ranking {
     private static final Comparator<Rank> BY_PRIORITY =

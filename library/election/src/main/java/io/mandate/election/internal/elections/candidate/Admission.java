@@ -2,7 +2,6 @@ package io.mandate.election.internal.elections.candidate;
 
 import io.mandate.election.ElectionMonitor;
 import io.mandate.election.TermEnd;
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.elections.candidacy.CandidacyEvent;
 import io.mandate.election.internal.elections.loop.StoreLoop;
@@ -99,7 +98,7 @@ final class Admission {
                     : new CandidacyEvent.HoldOff(pauseNanos);
         }
         Clearance.Elsewhere elsewhere = (Clearance.Elsewhere) verdict;
-        if (!ofLock || (elsewhere.pair().isEmpty() && Compatibility.names("0.0.4"))) {
+        if (!ofLock) {
             boolean expected = StorePair.of(store, options.name()).isPresent();
             return new CandidacyEvent.HoldOff(refusals.movedAway(elsewhere.why(), expected, loop.random()));
         }

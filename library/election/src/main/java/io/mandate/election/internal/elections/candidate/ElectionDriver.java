@@ -4,7 +4,6 @@ import io.mandate.election.ElectionHealth;
 import io.mandate.election.Leader;
 import io.mandate.election.TermRecord;
 import io.mandate.election.TermWork;
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.elections.candidacy.CandidacyOptions;
 import io.mandate.election.internal.elections.history.TermHistory;
 import io.mandate.election.internal.elections.loop.Monitors;
@@ -194,12 +193,9 @@ public final class ElectionDriver {
         closeWork = work;
     }
 
-    /**
-     * Keeps the JVM alive until the future completes, unless the application has turned off the shutdown hook or asked
-     * for the behaviour of release 0.0.2.
-     */
+    /** Keeps the JVM alive until the future completes, unless the application has turned off the shutdown hook. */
     public void keepJvmAliveUntil(CompletableFuture<?> end) {
-        if (options.leavesAtShutdown() && !Compatibility.isEarlier()) {
+        if (options.leavesAtShutdown()) {
             runtime.keepJvmAliveUntil(end);
         }
     }

@@ -264,16 +264,9 @@ public final class HeldCampaign<H> extends Campaign {
             return isDone() ? join() : ifAbsent;
         }
 
-        /**
-         * Returns the handle, and counts it as retrieved. On Java 19 and later this overrides a method of
-         * {@link CompletableFuture} that would bypass {@link #get}.
-         */
-        @SuppressWarnings({"UnusedMethod", "EffectivelyPrivate"})
+        @Override
         public H resultNow() {
-            if (!isDone() || isCompletedExceptionally()) {
-                throw new IllegalStateException("the candidate does not lead");
-            }
-            return join();
+            return taken(super.resultNow());
         }
 
         /** Cancels the future. If the term has already begun but its handle was not retrieved, releases the term. */

@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * @param floor a number above all fencing tokens from before the move, which also orders moves
  * @param arrival empty if the election has left
- * @param departure empty if the election has arrived, or if release 0.0.4 has moved it away
+ * @param departure empty if the election has arrived, or if the record was stored in its first form, without one
  * @param name the name of the move
  * @param earlierNames the names of the earlier moves to this store, the latest first; a move with such a name is not
  *     made again

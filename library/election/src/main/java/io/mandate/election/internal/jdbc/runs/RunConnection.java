@@ -3,14 +3,12 @@ package io.mandate.election.internal.jdbc.runs;
 import io.mandate.election.Run;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.fence.tables.FenceHome;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.loan.HiddenCommits;
-import io.mandate.election.internal.jdbc.loan.SqlText;
 import io.mandate.election.internal.jdbc.runs.StatementRules.Rule;
 import io.mandate.election.internal.jdbc.sql.SnapshotReads;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
@@ -299,9 +297,6 @@ final class RunConnection {
         if (state instanceof Watched watched && watched.probe.hasWritten()) {
             if (watched.rule == Rule.FENCE_FIRST) {
                 enterFence();
-            } else if (Compatibility.names("0.0.5") && SqlText.onlyReads(watched.latest, real)) {
-                // That release lets a query's function write, which is harmless for numbers that may have gaps.
-                release(watched.latest);
             } else {
                 refuseUnlessReservingIds(watched.latest, null);
             }

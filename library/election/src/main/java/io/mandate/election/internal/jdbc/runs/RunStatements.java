@@ -1,6 +1,5 @@
 package io.mandate.election.internal.jdbc.runs;
 
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.loan.SqlText;
 import io.mandate.election.internal.jdbc.runs.RunConnection.Fenced;
@@ -97,9 +96,7 @@ final class RunStatements {
         } else if (!connection.isOfJobsDatabase) {
             return Phase.READING;
         }
-        // Release 0.0.5 lets a task that only reads outlive its term, and keep its locks.
-        boolean readsUnfenced = connection.thread.role() == RunThread.Role.TASK && Compatibility.names("0.0.5");
-        return connection.isFirst() && !readsUnfenced ? Phase.FIRST : Phase.OPEN;
+        return connection.isFirst() ? Phase.FIRST : Phase.OPEN;
     }
 
     private Rule rule() {

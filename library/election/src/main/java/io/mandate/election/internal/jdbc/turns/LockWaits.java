@@ -26,8 +26,7 @@ final class LockWaits {
 
     final Thread thread = Thread.currentThread();
 
-    @SuppressWarnings("deprecation") // Thread.threadId needs Java 19.
-    private final long id = thread.getId();
+    private final long id = thread.threadId();
 
     private final List<Request> requests = new CopyOnWriteArrayList<>();
     private final Runnable endOfWatch = LockRequests.follow(this::requested);

@@ -19,8 +19,6 @@ import java.util.concurrent.CompletionStage;
  * @param partitions 1 for a job without partitions, and for a single partition
  * @param partitionsAtOnce {@link Integer#MAX_VALUE} for no limit
  * @param whole empty unless these are the settings of a single partition
- * @param dropsLateSlots whether a new leader with {@code MissedRuns.SKIP} skips every slot that is already due, as
- *     release 0.0.2 did
  */
 public record ScheduleSettings(
         JobKeys keys,
@@ -32,8 +30,7 @@ public record ScheduleSettings(
         boolean spread,
         int partitions,
         int partitionsAtOnce,
-        Optional<Whole> whole,
-        boolean dropsLateSlots) {
+        Optional<Whole> whole) {
     /**
      * What a partition shares with the other partitions of its job on one candidate.
      *
@@ -84,21 +81,12 @@ public record ScheduleSettings(
                 true,
                 1,
                 partitionsAtOnce,
-                Optional.of(of),
-                false);
+                Optional.of(of));
     }
 
     JobSpec spec() {
         return new JobSpec(
-                name(),
-                keys.record(),
-                keys.slot(),
-                policy,
-                initialDelay,
-                enabled,
-                spread,
-                whole.isPresent(),
-                dropsLateSlots);
+                name(), keys.record(), keys.slot(), policy, initialDelay, enabled, spread, whole.isPresent());
     }
 
     /** Whether the schedule campaigns as soon as it is started: it is enabled and ready, and has no initial delay. */

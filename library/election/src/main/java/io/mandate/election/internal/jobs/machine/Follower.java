@@ -105,15 +105,7 @@ record Follower(Records records, JobRules rules, Step step) {
      */
     private JobState judge(FindingHolder state, long ofHolders) {
         boolean held = ofHolders != 0 && ofHolders == state.job().holder().token();
-        // Check the slot record too, because a leader of an earlier release only claims slots, and does not write its
-        // token into the job's record.
-        boolean claimed = records.slot()
-                .filter(slot -> slot.finished().isEmpty() && slot.token() == state.leader())
-                .isPresent();
-        if (claimed
-                || (held
-                        && (state.due().isEmpty()
-                                || state.job().progress().running().isPresent()))) {
+        if (held && (state.due().isEmpty() || state.job().progress().running().isPresent())) {
             return attended(BUSY_POLL);
         }
         Moment now = step.now();

@@ -8,8 +8,6 @@ import java.time.Duration;
  *
  * @param spread whether the job has an election of its own
  * @param isPartition whether the job is a partition, which must not create its own record
- * @param dropsLateSlots whether a new leader with {@code MissedRuns.SKIP} skips every slot that is already due, as
- *     release 0.0.2 did
  */
 public record JobSpec(
         String name,
@@ -19,5 +17,4 @@ public record JobSpec(
         Duration initialDelay,
         boolean enabled,
         boolean spread,
-        boolean isPartition,
-        boolean dropsLateSlots) {}
+        boolean isPartition) {}

@@ -82,7 +82,7 @@ sealed interface JobState {
 
     record Yielding(String election, Moment wakeAt) implements Timed {}
 
-    record Taking(Instant decidedAt) implements Reads {}
+    record Taking() implements Reads {}
 
     record Waiting(Instant until, Moment wakeAt, boolean paused) implements Timed {}
 

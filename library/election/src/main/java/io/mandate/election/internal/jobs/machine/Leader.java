@@ -63,7 +63,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         return switch (state) {
             case Reading _ -> records.isForgotten() ? new Retired() : checkHolder();
             case CheckingHolder _ -> holderChecked(answer.leader());
-            case Taking(Instant decidedAt) -> written ? taken(decidedAt) : read();
+            case Taking _ -> written ? decide(now()) : read();
             case JobState _ when !isMine() -> lostJob();
             case Refreshing _ -> decide(now());
             case Noting noting -> written ? decide(noting.decidedAt()) : writeNote(noting);
@@ -138,13 +138,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         records.ownRun.decided(taken);
         records.hasPlanned = false;
         records.write(taken);
-        return new Taking(now);
-    }
-
-    private JobState taken(Instant decidedAt) {
-        Optional<JobStep> first =
-                spec.dropsLateSlots() ? rules.withoutLateSlots(stored(), decidedAt) : Optional.empty();
-        return first.isPresent() ? follow(first.get(), decidedAt) : decide(now());
+        return new Taking();
     }
 
     // 2. Wait for a slot, and count those that do not run.

@@ -118,13 +118,8 @@ final class Records {
         this.isPartition = spec.isPartition();
         this.rules = rules;
         this.step = step;
-        this.job = new Stored<>(spec.recordKey(), this::parseJob);
+        this.job = new Stored<>(spec.recordKey(), JobRecordText::read);
         this.slot = new Stored<>(spec.slotKey(), SlotRecord::parse);
-    }
-
-    private JobRecord parseJob(String text) {
-        JobRecord found = JobRecordText.read(text);
-        return job().map(found::withHistoryOf).orElse(found);
     }
 
     /** Records the job's start. Slots are due from this time on, unless the store already has a record of the job. */

@@ -4,7 +4,6 @@ import static io.mandate.election.internal.jobs.stored.Times.earlier;
 import static io.mandate.election.internal.jobs.stored.Times.later;
 
 import io.mandate.election.JobRun;
-import io.mandate.election.MissedRuns;
 import io.mandate.election.Schedule;
 import io.mandate.election.SkippedSlots;
 import io.mandate.election.SkippedSlots.Reason;
@@ -66,7 +65,7 @@ public final class JobRules {
 
     /**
      * Returns the job's state, combined from its two records. The slot record decides which slot was claimed, because a
-     * leader may have died between its two writes, and earlier releases write only the slot record.
+     * leader may have died between its two writes, and the oldest stored format has no job record.
      *
      * @param since the time from which the job has slots, if the store has no record of it
      */
@@ -202,22 +201,6 @@ public final class JobRules {
         }
         Instant next = next(progress);
         return next.isAfter(now) ? new JobStep.Rest(next) : missed(job, now).orElse(new JobStep.Begin(next, 1, false));
-    }
-
-    /**
-     * Returns the first step of a term as release 0.0.2 took it: with {@link MissedRuns#SKIP}, every slot that is
-     * already due is skipped. Empty if there is nothing to skip.
-     */
-    public Optional<JobStep> withoutLateSlots(JobRecord job, Instant now) {
-        Progress progress = job.progress();
-        if (policy.missedRuns() != MissedRuns.SKIP || !next(progress).isBefore(now)) {
-            return Optional.empty();
-        }
-        // The first run of a fixed delay is not late.
-        return delayed
-                ? Optional.<JobStep>of(JobStep.Note.of(job.with(progress.from(progress.through(), now))))
-                        .filter(step -> job.totals().last().isPresent() || !policy.startsAtOnce())
-                : skip(job, now, 0, Reason.MISSED);
     }
 
     /** Returns the step that skips the slots within a pause. Slots from before the pause stay due. */

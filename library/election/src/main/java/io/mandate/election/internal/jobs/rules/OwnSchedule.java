@@ -51,8 +51,8 @@ final class OwnSchedule {
     /**
      * Returns the initial record for a job that has no stored record.
      *
-     * @param claim the stored slot record, which exists without a job record if release 0.0.2 has run the job. If its
-     *     slot does not fit this schedule, the schedule counts as changed
+     * @param claim the stored slot record, which exists without a job record in the oldest stored format. If its slot
+     *     does not fit this schedule, the schedule counts as changed
      */
     JobRecord created(Optional<SlotRecord> claim, Instant since) {
         Instant first = schedule instanceof Schedule.FixedDelay fixed && policy.startsAtOnce()

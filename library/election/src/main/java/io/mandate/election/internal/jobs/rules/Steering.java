@@ -47,7 +47,7 @@ public final class Steering {
         } else if (openAlone(job).isPresent()) {
             return withOpenRetried(job.with(control.with(delivered(request))), now);
         }
-        // A leader of 0.0.6 drops the shared request from the record, and leaves only the run.
+        // A later request may have replaced this one in the record, which then has only the run.
         boolean hasArrived = request.isDelivered()
                 || control.shared().filter(last -> last.slot().equals(slot)).isPresent()
                 || job.runs().anyMatch(run -> run.requested() && run.slot().equals(slot));

@@ -27,7 +27,7 @@ public record Control(
     /**
      * A period in which no slot runs.
      *
-     * @param from exclusive; 1970 if an earlier release has written the record
+     * @param from exclusive; 1970 if the stored record does not say
      * @param until inclusive; empty until the job is resumed
      */
     public record Pause(Instant from, Optional<Instant> until) {}

@@ -144,18 +144,6 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         return heldBy(holder.election, 0).with(progress.withRepeat(due));
     }
 
-    /**
-     * Restores the run history from an older copy of the record, if release 0.0.3 or 0.0.4 has rewritten the record
-     * without the history.
-     */
-    public JobRecord withHistoryOf(JobRecord seen) {
-        if (!totals.earlier.isEmpty() || totals.runs < seen.totals.runs) {
-            return this;
-        }
-        List<NumberedRun> earlier = totals.runs == seen.totals.runs ? seen.totals.earlier : seen.totals.beforeNextRun();
-        return with(totals.withRuns(totals.last, earlier));
-    }
-
     /** Returns the job as owned by another term. */
     public JobRecord heldBy(String election, long token) {
         return new JobRecord(new Holder(election, token, holder.schedule), control, progress, totals, unfinished);

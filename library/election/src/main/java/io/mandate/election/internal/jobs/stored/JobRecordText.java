@@ -27,20 +27,14 @@ import java.util.stream.Stream;
 public final class JobRecordText {
     private static final String FORMAT = "mandate-job-1";
 
-    /**
-     * The keyword of the line with the run history. The line has a version of its own, because releases 0.0.3 and 0.0.4
-     * would reject the whole record if the record's format name changed.
-     */
+    // The keywords of the optional lines. Each has a version of its own, because a reader skips a line that it does not
+    // know, but rejects a record whose format name it does not know.
     private static final String HISTORY = "history-1";
-
-    // The keywords of further lines. Release 0.0.5 skips these lines, and drops them when it writes the record.
     private static final String TALLY = "tally-1";
     private static final String RETRIES = "retries-1";
     private static final String EXTRAS = "extras-1";
     private static final String GIVEN_UP = "given-up-1";
     private static final String WAITS = "waits-1";
-
-    // Release 0.0.6 skips and drops these lines too.
     private static final String SHARED_REQUEST = "shared-request-1";
     private static final String POSITION = "position-1";
     private static final String LOST = "lost-1";
@@ -299,8 +293,8 @@ public final class JobRecordText {
         }
 
         /**
-         * Reads the control line. Release 0.0.3 drops the pauses line when it writes the record, and does not store
-         * when a pause began, so such a pause starts in 1970.
+         * Reads the control line. A record without the pauses line does not say when its pause began, so such a pause
+         * starts in 1970.
          */
         Control control(Optional<Fields> pauses, Optional<Fields> retries, Optional<Fields> shared) {
             boolean paused = is("paused", "active");
@@ -328,8 +322,8 @@ public final class JobRecordText {
         }
 
         /**
-         * Reads a planned attempt. Release 0.0.5 writes no tally line; the slot's deadline is then the time at which
-         * the attempt would be given up.
+         * Reads a planned attempt. In a record without the tally line, the slot's deadline is the time at which the
+         * attempt would be given up.
          */
         Repeat repeat(Optional<Fields> tally) {
             Repeat repeat = new Repeat(time(), count(), time(), optionalTime(), Tally.NONE);

@@ -76,7 +76,7 @@ final class BatchingStore implements LeaseStore {
     }
 
     /**
-     * Forwards the call, and completes the stage on the loop, so that the caller can send further requests from its
+     * Delegates the call, and completes the stage on the loop, so that the caller can send further requests from its
      * callback.
      */
     @Override

@@ -98,8 +98,7 @@ final class Script {
                 Duration.ofDays(7),
                 trigger);
         return on(new JobsEvent.Opened(
-                new JobSpec(job, job, job + "/slot", policy, Duration.ofSeconds(1), true, false, false, false),
-                isReady));
+                new JobSpec(job, job, job + "/slot", policy, Duration.ofSeconds(1), true, false, false), isReady));
     }
 
     /** Opens jobs, and lets them wait for their first slot in a term. */

@@ -25,7 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * refuse the term may have been deleted.
  *
  * <p>The rows are kept in the fence table, because an application may lack the right to add a table or an index. Their
- * names begin with a space, which no resource name does, so older releases never read them.
+ * names begin with a space, which no resource name does, so no guard takes them for fences.
  *
  * <pre>
  * resource                   election       token            version

@@ -32,8 +32,7 @@ import javax.sql.DataSource;
  *
  * <ol>
  *   <li>If A belongs to B's election and store, A's deadline had passed at t, or with early take-over one TTL later.
- *       The life is longer than a TTL, so A's own clocks refuse it. Earlier releases check the deadline too, before
- *       they commit a transaction of a guard or of the Spring Boot starter.
+ *       The life is longer than a TTL, so A's own clocks refuse it.
  *   <li>A's clocks may have stood still while its machine was suspended, so that A seems valid to itself. But A's
  *       deadline, as a wall-clock time, still lies before about t.
  *   <li>A may belong to another store, and still be valid. It must be refused if the resource had accepted it before B

@@ -1,7 +1,6 @@
 package io.mandate.election.internal.jdbc.fence.mysql;
 
 import io.mandate.election.Term;
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.jdbc.fence.Claim;
 import io.mandate.election.internal.jdbc.fence.FenceLock;
 import io.mandate.election.internal.jdbc.fence.FenceRow;
@@ -59,7 +58,7 @@ public final class MySqlLock implements FenceLock {
             }
             Claim judged = claim.judge(table.resource(), row);
             place.locked(judged);
-            if (claim.mayHaveSnapshot() && !acceptsOldSnapshots && !Compatibility.names("0.0.4")) {
+            if (claim.mayHaveSnapshot() && !acceptsOldSnapshots) {
                 SnapshotCheck.requireEarlierTerms(table, claim.term(), row);
             }
             if (judged.takes()) {

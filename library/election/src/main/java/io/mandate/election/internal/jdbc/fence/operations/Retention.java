@@ -10,8 +10,8 @@ import java.util.stream.LongStream;
  * How long, and up to what count, the records of completed {@code once} operations are kept. Each record carries the
  * retention of the guard that wrote it, so that a guard with a shorter retention does not delete it.
  *
- * <p>The table has no column for it, so it is stored in the high bits of {@code recorded_millis}. Earlier releases read
- * such a value as a time in the far future. In rows that they write, the high bits are 0.
+ * <p>The table has no column for it, so it is stored in the high bits of {@code recorded_millis}. In rows of the first
+ * format, the high bits are 0.
  *
  * <pre>
  * 51..62  the age, as an index of {@link #AGES_MILLIS}

@@ -16,7 +16,7 @@ import java.util.List;
  *
  * <p>The upper 32 bits of each lock key come from a hash of the resource's name. The lower 32 bits hold, in order: the
  * upper half of the fencing token; its lower half; a hash of the election, followed by the id of the counter that
- * issued the token; and 0. Release 0.0.4 takes and reads only the first three locks.
+ * issued the token; and 0.
  */
 record PostgresTag(long highKey, long lowKey, long originKey) {
     static final long HALF = 0xFFFF_FFFFL;

@@ -1,6 +1,5 @@
 package io.mandate.election.internal.jdbc.fence.tables;
 
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlName;
 import java.sql.Connection;
@@ -142,7 +141,7 @@ public final class MySqlHome {
                 Sql.of(OTHERS).rows(connection, Sql.UNTIMED, row -> new Other(row.getString(1), row.getBoolean(2)));
         for (Other other : others) {
             if (isNoted(other.name())) {
-                if (installs && !hasFence() && !Compatibility.names("0.0.4")) {
+                if (installs && !hasFence()) {
                     throw new SQLException(SecondFence.REFUSAL.formatted(own, other.name()), "MN005");
                 }
                 return Optional.of(SecondFence.WARNING.formatted(own, other.name()));

@@ -1,6 +1,5 @@
 package io.mandate.election.internal.jdbc.fence.tables;
 
-import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.jdbc.fence.TableDefinitions;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.PlPgSql;
@@ -134,7 +133,7 @@ public final class PostgresHome {
                 + "  needs_operations boolean := " + needsOperations + ";\n"
                 + "  definitions text[] := ARRAY[\n    '" + tables.fence("%s." + TableDefinitions.FENCE) + "',\n    '"
                 + tables.operations("%s." + TableDefinitions.OPERATIONS) + "'];\n"
-                + FIND + FIND_RIVAL + (Compatibility.names("0.0.4") ? "" : REFUSE) + CREATE + NOTE_AND_WARN;
+                + FIND + FIND_RIVAL + REFUSE + CREATE + NOTE_AND_WARN;
     }
 
     /**

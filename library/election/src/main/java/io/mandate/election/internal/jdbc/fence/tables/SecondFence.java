@@ -28,7 +28,7 @@ import org.slf4j.Logger;
  *
  * <ul>
  *   <li>Setting up tables in a named schema leaves a <em>note</em> there: a row {@code " serves SCHEMA"} with the
- *       default schema of its connection. No resource begins with a space, so earlier releases never read the row.
+ *       default schema of its connection. No resource begins with a space, so no guard takes the row for a fence.
  *   <li>Installing {@code GuardFunctions} or an {@code Enforcement} without a schema fails if it would create tables in
  *       a schema that a note names. It also fails if it would create them in PostgreSQL's default {@code public} while
  *       another schema has guard tables that do not seem to be a tenant's.
