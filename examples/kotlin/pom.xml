@@ -52,6 +52,18 @@
               <goal>compile</goal>
             </goals>
           </execution>
+          <!-- For the project's own tests: an application needs no such step. -->
+          <execution>
+            <id>released</id>
+            <goals>
+              <goal>test-compile</goal>
+            </goals>
+            <configuration>
+              <sourceDirs>
+                <sourceDir>../../verify/compat/released/59c33af1/examples/kotlin/src/main/kotlin</sourceDir>
+              </sourceDirs>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

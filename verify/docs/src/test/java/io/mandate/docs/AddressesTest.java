@@ -65,7 +65,7 @@ class AddressesTest {
                 .containsExactly("a.md:2", "a.md:3", "a.md:4", "a.md:5", "a.md:6");
     }
 
-    private static List<String> refused(Stream<Passage> code) {
+    static List<String> refused(Stream<Passage> code) {
         return code.flatMap(passage -> passage.find(ADDRESS))
                 .filter(address -> !OF_AWS.matcher(address.text()).matches())
                 .flatMap(address -> refusal(address.text()).map(address::fault).stream())

@@ -64,7 +64,7 @@ class CommandsTest {
         assertThat(unknownFlags(page)).containsExactly("a.md:1: no command has the flag --mercy");
     }
 
-    private static List<String> wrongCalls(List<Page> pages) {
+    static List<String> wrongCalls(List<Page> pages) {
         return pages.stream()
                 .flatMap(page -> Stream.concat(page.spans(), page.blocks(SHELLS::contains)))
                 .flatMap(code -> code.find(CALL))
@@ -96,7 +96,7 @@ class CommandsTest {
         return faults;
     }
 
-    private static List<String> unknownFlags(List<Page> pages) {
+    static List<String> unknownFlags(List<Page> pages) {
         Set<String> flags =
                 withSubcommands(MANDATE).flatMap(CommandsTest::flagsOf).collect(Collectors.toSet());
         return pages.stream()

@@ -77,6 +77,14 @@ class NamesTest {
                 .containsExactly("a.md:2: there is no etcd_server_has_leaders");
     }
 
+    /** The properties, meters and metrics that these pages name, and that do not exist. */
+    static List<String> unknownNames(List<Page> pages) throws Exception {
+        collectWhatExists();
+        return Stream.of(unknown(pages, DOTTED, DOTTED_NAMES, ""), unknown(pages, PROMETHEUS, METRICS, SUFFIXES))
+                .flatMap(List::stream)
+                .toList();
+    }
+
     private static List<String> unknown(List<Page> pages, Pattern names, Set<String> known, String suffixes) {
         return pages.stream()
                 .flatMap(page -> page.without(NOT_SERVED).code())

@@ -17,8 +17,12 @@ final class Project {
     private static final Set<String> GENERATED = Set.of("target", "node_modules");
     private static final Set<String> OUR_HIDDEN_FOLDERS = Set.of(".ci", ".github", ".mvn", ".vitepress");
 
+    /** Only {@code ReleasedTest} reads these. Their pages are no part of today's manual. */
+    private static final String RELEASED = "verify/compat/released/[^/]+/.*";
+
     /** Relative to the root, with slashes. */
-    static final List<String> FILES = filesIn(ROOT);
+    static final List<String> FILES =
+            filesIn(ROOT).stream().filter(file -> !file.matches(RELEASED)).toList();
 
     static final List<Page> PAGES = FILES.stream()
             .filter(file -> file.endsWith(".md"))
@@ -39,7 +43,7 @@ final class Project {
         }
     }
 
-    private static List<String> filesIn(Path folder) {
+    static List<String> filesIn(Path folder) {
         List<String> files = new ArrayList<>();
         try (Stream<Path> entries = Files.list(folder)) {
             for (Path entry : entries.sorted().toList()) {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,6 +23,8 @@ final class Terminal implements AutoCloseable {
     private static final Duration OUTPUT_LIMIT = Duration.ofMinutes(3);
     private static final String DONE = "(the commands have ended)";
     private static final String FAILED = "(a command has failed)";
+    private static final Pattern BLOCK =
+            Pattern.compile("(?s)(?:Save\\s+this\\s+as\\s+`([^`]+)`:\n\n)?```(\\w+)\n(.*?)```");
 
     private final Path screen;
     private final Path typed;
@@ -46,6 +49,17 @@ final class Terminal implements AutoCloseable {
         keyboard.write("set -E; trap '[[ $BASH_COMMAND == wait* ]] || echo \"" + FAILED + " $BASH_COMMAND\"' ERR\n");
     }
 
+    /** A block of {@code sh} is typed, one of {@code text} is waited for, and any other one is saved. */
+    void follow(String tutorial) throws IOException {
+        for (MatchResult block : BLOCK.matcher(tutorial).results().toList()) {
+            switch (block.group(2)) {
+                case "sh" -> type(block.group(3));
+                case "text" -> await(block.group(3));
+                default -> save(block.group(1), block.group(3));
+            }
+        }
+    }
+
     /** Runs the commands to their end, and fails if one of them does. */
     void type(String commands) throws IOException {
         latest = shown().length();
@@ -60,7 +74,7 @@ final class Terminal implements AutoCloseable {
      * Waits until each line has appeared since the latest commands. Numbers and the widths of columns may differ, and
      * "…" stands for any text.
      */
-    void await(String lines) {
+    private void await(String lines) {
         lines.lines().forEach(line -> {
             String pattern = Stream.of(line.split("…", -1))
                     .map(text -> Pattern.quote(text)
@@ -76,7 +90,7 @@ final class Terminal implements AutoCloseable {
     }
 
     /** Saves a file in the shell's present directory. */
-    void save(String file, String content) throws IOException {
+    private void save(String file, String content) throws IOException {
         type("cat >'" + file + "' <<'END OF FILE'\n" + content + "END OF FILE");
     }
 

@@ -9,7 +9,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -21,14 +20,11 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Follows each tutorial as it is printed, in a copy of the project that was never built. So it needs the ports that the
- * tutorials name. A block of {@code sh} is typed, one of {@code text} is waited for, and any other one is saved.
+ * tutorials name.
  */
 @Tag("long")
 @Isolated
 class TutorialsTest {
-    private static final Pattern BLOCK =
-            Pattern.compile("(?s)(?:Save\\s+this\\s+as\\s+`([^`]+)`:\n\n)?```(\\w+)\n(.*?)```");
-
     @TempDir
     private static Path home;
 
@@ -95,14 +91,7 @@ class TutorialsTest {
         Map<String, String> environment =
                 Map.of("MAVEN_OPTS", "-Dmaven.repo.local=" + home.resolve("repository"), "TMPDIR", scratch.toString());
         try (Terminal terminal = new Terminal(home.resolve("mandate"), scratch, environment)) {
-            String page = Project.read("docs/start/" + tutorial + ".md");
-            for (MatchResult block : BLOCK.matcher(page).results().toList()) {
-                switch (block.group(2)) {
-                    case "sh" -> terminal.type(block.group(3));
-                    case "text" -> terminal.await(block.group(3));
-                    default -> terminal.save(block.group(1), block.group(3));
-                }
-            }
+            terminal.follow(Project.read("docs/start/" + tutorial + ".md"));
             System.out.println(terminal.shown());
             return terminal.shown();
         }

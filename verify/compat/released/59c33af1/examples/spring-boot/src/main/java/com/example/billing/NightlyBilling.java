@@ -1,0 +1,28 @@
+package com.example.billing;
+
+import io.mandate.election.Run;
+import io.mandate.spring.boot.GuardedJob;
+import java.time.ZoneOffset;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.stereotype.Component;
+
+/** Bills once for each night, whichever instance leads and whatever happens to it. */
+@Component
+class NightlyBilling {
+    private final JdbcClient database;
+
+    NightlyBilling(JdbcClient database) {
+        this.database = database;
+    }
+
+    /** The parameter is optional. Here it lets the table show which instance has run each slot. */
+    @GuardedJob(name = "nightly", cron = "${billing.cron}", zone = "UTC")
+    void bill(Run run) {
+        database.sql("INSERT INTO billing_run (slot, instance, token) VALUES (?, ?, ?)")
+                .params(
+                        run.slot().atOffset(ZoneOffset.UTC),
+                        run.term().candidate(),
+                        run.term().token())
+                .update();
+    }
+}
