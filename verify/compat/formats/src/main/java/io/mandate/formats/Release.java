@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The builds that count as released, the oldest first. */
+/** The releases whose stored data must open, the oldest first. */
 public enum Release {
     /** Only its library has fixtures here. */
     FIRST("5c16062"),
@@ -14,19 +14,16 @@ public enum Release {
     THIRD("771cf597"),
     FOURTH("076d16a0"),
     FIFTH("2f435b65"),
-    SIXTH("e6153a92");
+    SIXTH("e6153a92"),
+    SEVENTH("59c33af1");
+
+    /** The only release that writes fixtures, and that must work beside the present build. */
+    static final Release LATEST = SEVENTH;
 
     private final String commit;
 
     Release(String commit) {
         this.commit = commit;
-    }
-
-    static Release named(String commit) {
-        return Stream.of(values())
-                .filter(release -> release.commit.equals(commit))
-                .findAny()
-                .orElseThrow(() -> new IllegalArgumentException(commit + " is no release: add it to the enum Release"));
     }
 
     /** This release and all later ones. */

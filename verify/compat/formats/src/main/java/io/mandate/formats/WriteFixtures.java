@@ -11,6 +11,7 @@ import io.mandate.formats.library.JobsFixture;
 import io.mandate.formats.library.KeysFixture;
 import io.mandate.formats.library.PartitionsFixture;
 import io.mandate.formats.library.PiecesFixture;
+import io.mandate.formats.library.ProgressFixture;
 import io.mandate.formats.library.RecordsFixture;
 import io.mandate.formats.library.SessionsFixture;
 import io.mandate.formats.library.SqlFixture;
@@ -29,64 +30,64 @@ import java.util.Map;
 public final class WriteFixtures {
     private WriteFixtures() {}
 
-    /** The one argument is the directory of the fixtures, which has the release's name and must not exist. */
+    /** The one argument is the directory of the fixtures, which must not exist. */
     public static void main(String[] arguments) throws Exception {
-        Path target = Path.of(arguments[0]);
-        Release release = Release.named(String.valueOf(target.getFileName()));
-        Files.createDirectory(target);
+        Path target = Files.createDirectory(Path.of(arguments[0]));
         Path scratch = Files.createTempDirectory("mandate-fixtures");
         try {
-            Path node = Files.createDirectory(target.resolve("node"));
-            ClusterFixture.write(node, scratch.resolve("cluster"));
-            KeysFixture.write(Files.createDirectory(target.resolve("keys")), scratch.resolve("keys"));
-            Path guards = Files.createDirectory(target.resolve("guards"));
-            Map<GuardedLedger.Kind, Term> writers = new EnumMap<>(GuardedLedger.Kind.class);
-            for (GuardedLedger.Kind kind : GuardedLedger.Kind.values()) {
-                if (release.isAtLeast(kind.since())) {
-                    writers.put(kind, GuardedLedger.write(kind, guards, scratch.resolve(kind.name())));
-                }
-            }
-            Path records = Files.createDirectory(target.resolve("records"));
-            for (RecordServer.Kind kind : RecordServer.Kind.values()) {
-                if (release.isAtLeast(kind.since())) {
-                    RecordsFixture.write(kind, records, scratch.resolve("records-" + kind), Duration.ZERO);
-                }
-            }
-            if (release.isAtLeast(Release.THIRD)) {
-                ClusterFixture.writeMarks(Files.createDirectory(node.resolve("marks")));
-                JobsFixture.write(Files.createDirectory(target.resolve("jobs")), scratch.resolve("jobs"));
-                RecordsFixture.writeBoundLease(records.resolve(RecordsFixture.BOUND));
-                Files.writeString(target.resolve("keys/process-mark.txt"), KeysFixture.processMarkFile() + "\n");
-            }
-            if (release.isAtLeast(Release.FOURTH)) {
-                ClusterFixture.writeMarkOfNewerDisk(node.resolve("marks"));
-                GuardedLedger.saveWriters(writers, guards);
-                ChangesFixture.write(Files.createDirectory(target.resolve("changes")), scratch.resolve("changes"));
-                SqlFixture.write(Files.createDirectory(target.resolve("sql")));
-            }
-            if (release.isAtLeast(Release.FIFTH)) {
-                CopyFixture.write(node, scratch.resolve("copy"));
-                HistoryFixture.write(Files.createDirectory(target.resolve("history")), scratch.resolve("history"));
-                TransitFixture.write(Files.createDirectory(target.resolve("transit")), scratch.resolve("transit"));
-                GuardedJobsFixture.write(target.resolve("sql"));
-                SqlFixture.writeNamedSchema(target.resolve("sql"));
-            }
-            if (release.isAtLeast(Release.SIXTH)) {
-                writeSinceSixth(target, scratch);
+            writeNode(Files.createDirectory(target.resolve("node")), scratch);
+            writeKeys(target, scratch);
+            writeGuards(Files.createDirectory(target.resolve("guards")), scratch);
+            writeRecords(Files.createDirectory(target.resolve("records")), scratch);
+            writeSql(Files.createDirectory(target.resolve("sql")));
+            Path sessions = Files.createDirectory(target.resolve("sessions"));
+            for (SessionsFixture.Server server : SessionsFixture.Server.values()) {
+                SessionsFixture.write(server, sessions);
             }
         } finally {
             FileTrees.delete(scratch);
         }
     }
 
-    private static void writeSinceSixth(Path target, Path scratch) throws Exception {
-        Path sessions = Files.createDirectory(target.resolve("sessions"));
-        for (SessionsFixture.Server server : SessionsFixture.Server.values()) {
-            SessionsFixture.write(server, sessions);
-        }
-        PiecesFixture.write(target.resolve("sql"));
+    private static void writeNode(Path node, Path scratch) throws Exception {
+        ClusterFixture.write(node, scratch.resolve("cluster"));
+        ClusterFixture.writeMarks(Files.createDirectory(node.resolve("marks")));
+        CopyFixture.write(node, scratch.resolve("copy"));
+    }
+
+    private static void writeKeys(Path target, Path scratch) throws Exception {
+        KeysFixture.write(Files.createDirectory(target.resolve("keys")), scratch.resolve("keys"));
+        Files.writeString(target.resolve("keys/process-mark.txt"), KeysFixture.processMarkFile() + "\n");
+        JobsFixture.write(Files.createDirectory(target.resolve("jobs")), scratch.resolve("jobs"));
+        ChangesFixture.write(Files.createDirectory(target.resolve("changes")), scratch.resolve("changes"));
+        HistoryFixture.write(Files.createDirectory(target.resolve("history")), scratch.resolve("history"));
+        TransitFixture.write(Files.createDirectory(target.resolve("transit")), scratch.resolve("transit"));
         PartitionsFixture.write(Files.createDirectory(target.resolve("partitions")), scratch.resolve("partitions"));
         UnfinishedFixture.write(Files.createDirectory(target.resolve("unfinished")), scratch.resolve("unfinished"));
         HandOverFixture.write(Files.createDirectory(target.resolve("hand-over")), scratch.resolve("hand-over"));
+        ProgressFixture.write(Files.createDirectory(target.resolve("progress")), scratch.resolve("progress"));
+    }
+
+    private static void writeGuards(Path guards, Path scratch) throws Exception {
+        Map<GuardedLedger.Kind, Term> writers = new EnumMap<>(GuardedLedger.Kind.class);
+        for (GuardedLedger.Kind kind : GuardedLedger.Kind.values()) {
+            writers.put(kind, GuardedLedger.write(kind, guards, scratch.resolve(kind.name())));
+        }
+        GuardedLedger.saveWriters(writers, guards);
+    }
+
+    private static void writeRecords(Path records, Path scratch) throws Exception {
+        for (RecordServer.Kind kind : RecordServer.Kind.values()) {
+            RecordsFixture.write(kind, records, scratch.resolve("records-" + kind), Duration.ZERO);
+        }
+        RecordsFixture.writeBoundLease(records.resolve(RecordsFixture.BOUND));
+    }
+
+    private static void writeSql(Path sql) throws Exception {
+        SqlFixture.write(sql);
+        SqlFixture.writeNamedSchema(sql);
+        GuardedJobsFixture.write(sql);
+        PiecesFixture.write(sql);
+        PiecesFixture.writeUnsent(sql);
     }
 }

@@ -138,7 +138,10 @@ class DataDirectoryTest {
         "FIFTH, newer-than-cluster, the leader lacks its entry 7",
         "SIXTH, untrusted, its data differ from those of the majority",
         "SIXTH, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk",
-        "SIXTH, newer-than-cluster, the leader lacks its entry 7"
+        "SIXTH, newer-than-cluster, the leader lacks its entry 7",
+        "SEVENTH, untrusted, its data differ from those of the majority",
+        "SEVENTH, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk",
+        "SEVENTH, newer-than-cluster, the leader lacks its entry 7"
     })
     void aDirectoryThatTheReleaseHasMarkedDoesNotStart(Release release, String mark, String reason) throws IOException {
         FileTrees.unzip(release.fixture("node/restored.zip"), directory);

@@ -6,18 +6,12 @@ import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.file.FileGuard;
 import io.mandate.election.guard.http.ObjectGuard;
 import io.mandate.election.guard.jdbc.JdbcGuard;
-import io.mandate.election.internal.TermAccess;
-import io.mandate.election.internal.TermState;
 import io.mandate.election.spi.TermText;
-import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
@@ -31,20 +25,17 @@ public final class GuardWriter {
     private final Object resource;
     private final Guard<?> guard;
     private final boolean inCallersTransaction;
-    private final boolean knowsWriters;
 
     /**
      * Makes a guard with the default settings.
      *
      * @param resource the {@link URI} of a file or an object, or a {@link DataSource}
      * @param inCallersTransaction whether a database's guard joins a transaction, as under Spring
-     * @param knowsWriters false for a build whose terms have only a token
      */
-    public GuardWriter(Object resource, boolean inCallersTransaction, boolean knowsWriters) {
+    public GuardWriter(Object resource, boolean inCallersTransaction) {
         this.resource = resource;
         this.guard = resource instanceof URI place ? guardOf(place) : guardOf((DataSource) resource);
         this.inCallersTransaction = inCallersTransaction;
-        this.knowsWriters = knowsWriters;
     }
 
     private static Guard<?> guardOf(URI resource) {
@@ -61,7 +52,7 @@ public final class GuardWriter {
 
     /** See {@link Writer#once}. */
     public String once(String text, String operationId, Function<Object, String> work) throws SQLException {
-        Term term = knowsWriters ? TermText.parse(text) : alwaysValid(Long.parseLong(text.split("\\.", -1)[1]));
+        Term term = TermText.parse(text);
         try {
             if (!inCallersTransaction) {
                 return guard.once(term, operationId, work::apply);
@@ -75,18 +66,5 @@ public final class GuardWriter {
         } catch (StaleTokenException stale) {
             return Writer.REFUSED;
         }
-    }
-
-    private static Term alwaysValid(long token) {
-        Class<?>[] state = {TermState.class};
-        return TermAccess.of((TermState) Proxy.newProxyInstance(
-                TermState.class.getClassLoader(), state, (term, method, arguments) -> switch (method.getName()) {
-                    case "token" -> token;
-                    case "election", "candidate", "toString" -> ELECTION;
-                    case "remaining" -> Duration.ofHours(1);
-                    case "deadline" -> Instant.MAX;
-                    case "ended", "resignRequested" -> new CompletableFuture<>();
-                    default -> null;
-                }));
     }
 }

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,14 +30,14 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The guards and SQL functions of a release and the present ones write one resource in turn, as during an upgrade. */
+/**
+ * The guards and SQL functions of the latest release and the present ones write one resource in turn, as during an
+ * upgrade.
+ */
 @Tag("servers")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GuardsBesideReleaseTest {
     private static final long MOVED = 5_000_000_000_000_001L;
-
-    /** The releases from this one on share databases for every change, and the earlier ones every night. */
-    private static final Release RECENT = Release.SIXTH;
 
     enum Server {
         POSTGRESQL,
@@ -66,11 +67,11 @@ class GuardsBesideReleaseTest {
         GUARD_IN_CALLERS_TRANSACTION,
         FUNCTIONS;
 
-        Writer of(Release release, Server server, Database database) throws Exception {
+        Writer ofRelease(Server server, Database database) throws Exception {
             if (this != FUNCTIONS) {
-                return Writer.guardOf(release, database.source(), this != GUARD);
+                return Writer.releasedGuard(database.source(), this != GUARD);
             }
-            server.installFunctionsOf(release, database);
+            server.installFunctionsOf(Release.LATEST, database);
             return new FunctionsWriter(database.source());
         }
 
@@ -83,86 +84,60 @@ class GuardsBesideReleaseTest {
         }
     }
 
+    /** Each way of the release with each present one. A database has only one set of functions. */
     static Stream<Arguments> pairs() {
-        return pairsOf(RECENT.andLater());
-    }
-
-    static Stream<Arguments> olderPairs() {
-        return pairsOf(Release.THIRD.andLater().filter(release -> !release.isAtLeast(RECENT)));
-    }
-
-    /** Each way of a release with each present one. A database has only one set of functions. */
-    private static Stream<Arguments> pairsOf(Stream<Release> releases) {
-        return releases.flatMap(release -> Stream.of(Way.values())
-                .filter(released -> released != Way.FUNCTIONS || release.isAtLeast(Release.FOURTH))
+        return Stream.of(Way.values())
                 .flatMap(released -> Stream.of(Way.values())
                         .filter(present -> released != Way.FUNCTIONS || present != Way.FUNCTIONS)
-                        .flatMap(present -> Stream.of(Server.values())
-                                .map(server -> Arguments.of(server, release, released, present)))));
+                        .flatMap(present ->
+                                Stream.of(Server.values()).map(server -> Arguments.of(server, released, present))));
     }
 
+    /** A database keeps the functions that any release has installed in it. */
     static Stream<Arguments> releasesWithFunctions() {
-        return onEachServer(RECENT.andLater());
+        return Release.FOURTH
+                .andLater()
+                .flatMap(release -> Stream.of(Server.values()).map(server -> Arguments.of(server, release)));
     }
 
-    static Stream<Arguments> olderReleasesWithFunctions() {
-        return onEachServer(Release.FOURTH.andLater().filter(release -> !release.isAtLeast(RECENT)));
+    static Stream<Arguments> latestFunctions() {
+        return Stream.of(Server.values()).map(server -> Arguments.of(server, Release.LATEST));
     }
 
-    private static Stream<Arguments> onEachServer(Stream<Release> releases) {
-        return releases.flatMap(release -> Stream.of(Server.values()).map(server -> Arguments.of(server, release)));
+    @Test
+    void onAFile(@TempDir Path directory) throws Exception {
+        writeInTurn(directory.resolve("ledger").toUri());
     }
 
-    static Stream<Arguments> releasesWithSessionGuard() {
-        return onEachServer(Release.SIXTH.andLater());
-    }
-
-    @ParameterizedTest
-    @EnumSource(from = "SECOND")
-    void onAFile(Release release, @TempDir Path directory) throws Exception {
-        writeInTurn(release, directory.resolve("ledger").toUri());
-    }
-
-    @ParameterizedTest
-    @EnumSource(from = "SECOND")
-    void onAnObject(Release release) throws Exception {
+    @Test
+    void onAnObject() throws Exception {
         try (HttpStore server = new HttpStore(new ObjectProtocol())) {
-            writeInTurn(release, server.uri().resolve("/ledger"));
+            writeInTurn(server.uri().resolve("/ledger"));
         }
     }
 
-    @ParameterizedTest(name = "{0}: {2} of {1} beside the present {3}")
+    @ParameterizedTest(name = "{0}: the released {1} beside the present {2}")
     @MethodSource("pairs")
-    void onADatabase(Server server, Release release, Way ofRelease, Way ofToday) throws Exception {
+    void onADatabase(Server server, Way ofReleased, Way ofToday) throws Exception {
         try (Database database = server.open()) {
-            Writer released = ofRelease.of(release, server, database);
+            Writer released = ofReleased.ofRelease(server, database);
             Writer present = ofToday.ofToday(database);
 
-            writeInTurn(release, released, present);
+            writeInTurn(released, present);
             assertThat(database.ledger()).isEqualTo("a\nb\nmoved\n");
 
-            // Earlier releases neither tag their transactions nor end those of others.
-            if (release.isAtLeast(Release.FOURTH)) {
-                assertEnded(released, 2, MOVED + 1, () -> present.once(term(2, MOVED + 2), "c", "successor"));
-                assertEnded(present, 2, MOVED + 3, () -> released.once(term(2, MOVED + 4), "d", "successor"));
-                assertThat(database.ledger()).isEqualTo("a\nb\nmoved\nc\nd\n");
-            }
+            assertEnded(released, 2, MOVED + 1, () -> present.once(term(2, MOVED + 2), "c", "successor"));
+            assertEnded(present, 2, MOVED + 3, () -> released.once(term(2, MOVED + 4), "d", "successor"));
+            assertThat(database.ledger()).isEqualTo("a\nb\nmoved\nc\nd\n");
         }
-    }
-
-    @Tag("long")
-    @ParameterizedTest(name = "{0}: {2} of {1} beside the present {3}")
-    @MethodSource("olderPairs")
-    void olderReleasesOnADatabase(Server server, Release release, Way ofRelease, Way ofToday) throws Exception {
-        onADatabase(server, release, ofRelease, ofToday);
     }
 
     /** The marks of sessions are locks of the server, so no fixture has them. */
-    @ParameterizedTest(name = "{0}: that of {1}")
-    @MethodSource("releasesWithSessionGuard")
-    void sessionGuardsEndEachOthersSessions(Server server, Release release) throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void sessionGuardsEndEachOthersSessions(Server server) throws Exception {
         try (Database database = server.open()) {
-            Writer released = Writer.sessionGuard(ReleasedJars.of(release), database.source());
+            Writer released = Writer.sessionGuard(ReleasedJars.LOADER, database.source());
             Writer present = Writer.sessionGuard(getClass().getClassLoader(), database.source());
 
             assertSessionEnded(released, 5, () -> present.once(term(1, 6), "a", "successor"));
@@ -192,7 +167,7 @@ class GuardsBesideReleaseTest {
     }
 
     @ParameterizedTest(name = "{0}: those of {1}")
-    @MethodSource("releasesWithFunctions")
+    @MethodSource("latestFunctions")
     void thePresentFunctionsAreInstalledOverThoseOfARelease(Server server, Release release) throws Exception {
         try (Database installed = server.open();
                 Database migrated = server.open()) {
@@ -204,8 +179,8 @@ class GuardsBesideReleaseTest {
 
     @Tag("long")
     @ParameterizedTest(name = "{0}: those of {1}")
-    @MethodSource("olderReleasesWithFunctions")
-    void theyAreInstalledOverThoseOfOlderReleasesToo(Server server, Release release) throws Exception {
+    @MethodSource("releasesWithFunctions")
+    void theyAreInstalledOverThoseOfEveryRelease(Server server, Release release) throws Exception {
         thePresentFunctionsAreInstalledOverThoseOfARelease(server, release);
     }
 
@@ -219,7 +194,8 @@ class GuardsBesideReleaseTest {
      */
     private static void upgradeFunctions(Server server, Release release, Database database, Installation installation)
             throws Exception {
-        Writer functions = Way.FUNCTIONS.of(release, server, database);
+        server.installFunctionsOf(release, database);
+        Writer functions = new FunctionsWriter(database.source());
         functions.once(term(1, 5), "a", "released");
 
         Callable<String> upgradedSuccessor = () -> {
@@ -247,25 +223,21 @@ class GuardsBesideReleaseTest {
         return TermText.of(StoppedTerm.of(GuardWriter.ELECTION, "writer", token, origin));
     }
 
-    private static void writeInTurn(Release release, URI resource) throws Exception {
-        writeInTurn(release, Writer.guardOf(release, resource, false), Writer.presentGuard(resource, false));
+    private static void writeInTurn(URI resource) throws Exception {
+        writeInTurn(Writer.releasedGuard(resource, false), Writer.presentGuard(resource, false));
     }
 
-    private static void writeInTurn(Release release, Writer released, Writer present) throws Exception {
+    private static void writeInTurn(Writer released, Writer present) throws Exception {
         assertThat(present.once(term(1, 5), "a", "present")).isEqualTo("present");
         assertThat(released.once(term(1, 4), "b", "stale")).isEqualTo(REFUSED);
-        if (release.isAtLeast(Release.FOURTH)) {
-            assertThat(released.once(term(1, 5, 99), "b", "stale"))
-                    .as("another term with the same token")
-                    .isEqualTo(REFUSED);
-        }
+        assertThat(released.once(term(1, 5, 99), "b", "stale"))
+                .as("another term with the same token")
+                .isEqualTo(REFUSED);
         assertThat(released.once(term(1, 5), "b", "released")).isEqualTo("released");
         assertThat(present.once(term(1, 5, 99), "c", "stale"))
                 .as("another term with the same token")
                 .isEqualTo(REFUSED);
-        assertThat(present.once(term(1, 5), "a", "again"))
-                .as("the same term, which only a release that knows writers leaves in the fence")
-                .isEqualTo(release.isAtLeast(Release.FOURTH) ? "present" : REFUSED);
+        assertThat(present.once(term(1, 5), "a", "again")).as("the same term").isEqualTo("present");
 
         assertThat(released.once(term(1, 6), "a", "again")).isEqualTo("present");
         assertThat(present.once(term(1, 5), "c", "stale")).isEqualTo(REFUSED);

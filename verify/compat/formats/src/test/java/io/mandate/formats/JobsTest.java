@@ -120,7 +120,9 @@ class JobsTest extends OnReleasedKeys {
         "FIFTH, failed",
         "FIFTH, cut off",
         "SIXTH, failed",
-        "SIXTH, cut off"
+        "SIXTH, cut off",
+        "SEVENTH, failed",
+        "SEVENTH, cut off"
     })
     void aRunThatDidNotSucceedGetsItsSecondAttempt(Release release, String name) throws IOException {
         JobStatus before = afterTheEndOf(release, name);
@@ -145,7 +147,9 @@ class JobsTest extends OnReleasedKeys {
         "FIFTH, leader",
         "FIFTH, follower",
         "SIXTH, leader",
-        "SIXTH, follower"
+        "SIXTH, follower",
+        "SEVENTH, leader",
+        "SEVENTH, follower"
     })
     void aLeaderGivesWayToTheWeightOrTheTurnInAReleasedKey(Release release, String candidate) throws IOException {
         Election present = present();

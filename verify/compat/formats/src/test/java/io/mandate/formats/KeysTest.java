@@ -107,7 +107,9 @@ class KeysTest extends OnReleasedKeys {
         "FIFTH, '', mandate/schedule/reports",
         "FIFTH, weekly, mandate/schedules/weekly/reports",
         "SIXTH, '', mandate/schedule/reports",
-        "SIXTH, weekly, mandate/schedules/weekly/reports"
+        "SIXTH, weekly, mandate/schedules/weekly/reports",
+        "SEVENTH, '', mandate/schedule/reports",
+        "SEVENTH, weekly, mandate/schedules/weekly/reports"
     })
     void aScheduleContinuesAfterTheRecordedSlot(Release release, String name, String record) throws IOException {
         load(release);

@@ -10,7 +10,9 @@ import io.mandate.election.guard.StaleTokenException;
 import io.mandate.formats.library.PiecesFixture;
 import io.mandate.formats.library.Terms;
 import io.mandate.formats.stores.Database;
+import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +61,20 @@ class PiecesTest {
             assertThat(database.query("SELECT COUNT(*) FROM mandate_operation WHERE token > " + TOKEN))
                     .as("the records of charge 2, of mail 2 and of its end")
                     .isEqualTo("3");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "SEVENTH")
+    void onlyThePieceOfWhichTheReleaseHasSentNothingIsSent(Release release) throws Exception {
+        try (Database database = Database.postgresql();
+                Terms terms = new Terms()) {
+            Path fixture = release.fixture("sql/" + PiecesFixture.UNSENT);
+            assertThat(fixture).content().contains("not-sent-1", "sent-again-1");
+            database.load(fixture);
+
+            assertThat(PiecesFixture.mail(database, terms.of(ELECTION, TOKEN + 1), Set.of()))
+                    .containsExactly("refused");
         }
     }
 

@@ -9,30 +9,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 
-/** A class loader for each release. It has the release's jars and these tests, and nothing of the present product. */
+/** The class loader with the latest release's jars and these tests, and nothing of the present product. */
 final class ReleasedJars {
-    private static final Map<Release, ClassLoader> LOADERS = new ConcurrentHashMap<>();
+    static final ClassLoader LOADER = open();
 
     private ReleasedJars() {}
 
-    static ClassLoader of(Release release) {
-        return LOADERS.computeIfAbsent(release, ReleasedJars::open);
-    }
-
-    private static ClassLoader open(Release release) {
+    private static ClassLoader open() {
         String builds = Objects.requireNonNull(
                 System.getenv("RELEASED_BUILDS"), "RELEASED_BUILDS is not set: see verify/servers/install");
         List<URL> path = new ArrayList<>();
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(builds, release.toString(), "lib"))) {
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(builds, Release.LATEST.toString(), "lib"))) {
             for (Path jar : jars) {
                 path.add(jar.toUri().toURL());
             }
         } catch (IOException missing) {
-            throw new UncheckedIOException("release " + release + " is not built: run verify/servers/install", missing);
+            throw new UncheckedIOException("the release is not built: run verify/servers/install", missing);
         }
         path.add(ReleasedJars.class.getProtectionDomain().getCodeSource().getLocation());
         return new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());

@@ -52,7 +52,7 @@ interface Writer {
 
     /** See {@link GuardWriter#GuardWriter} for the arguments. */
     static Writer presentGuard(Object resource, boolean inCallersTransaction) {
-        return new GuardWriter(resource, inCallersTransaction, true)::once;
+        return new GuardWriter(resource, inCallersTransaction)::once;
     }
 
     /** The session guard of the build in this loader. It records no operations, and a refusal is an exception. */
@@ -65,12 +65,10 @@ interface Writer {
         };
     }
 
-    /** As {@link #presentGuard}, with the jars of a release. */
-    static Writer guardOf(Release release, Object resource, boolean inCallersTransaction)
-            throws ReflectiveOperationException {
-        Class<?> type = ReleasedJars.of(release).loadClass(GuardWriter.class.getName());
-        Object writer = type.getConstructor(Object.class, boolean.class, boolean.class)
-                .newInstance(resource, inCallersTransaction, release.isAtLeast(Release.FOURTH));
+    /** As {@link #presentGuard}, with the jars of the latest release. */
+    static Writer releasedGuard(Object resource, boolean inCallersTransaction) throws ReflectiveOperationException {
+        Class<?> type = ReleasedJars.LOADER.loadClass(GuardWriter.class.getName());
+        Object writer = type.getConstructor(Object.class, boolean.class).newInstance(resource, inCallersTransaction);
         Method once = type.getMethod("once", String.class, String.class, Function.class);
         return (term, operationId, work) -> {
             try {

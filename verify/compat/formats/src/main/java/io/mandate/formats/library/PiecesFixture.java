@@ -5,13 +5,16 @@ import static io.mandate.formats.library.GuardedJobsFixture.SLOT;
 import io.mandate.election.Run;
 import io.mandate.election.Term;
 import io.mandate.election.job.JdbcJob;
+import io.mandate.election.job.NothingSentException;
 import io.mandate.formats.stores.Database;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import javax.sql.DataSource;
 
 /**
@@ -26,6 +29,11 @@ public final class PiecesFixture {
 
     /** The effects that the pieces have had, each with the key that another service has got for it. */
     public static final String KEYS = "effects.txt";
+
+    /**
+     * Has the piece {@code refused}, which has sent nothing, and {@code resent}, which was sent at a second attempt.
+     */
+    public static final String UNSENT = "unsent.sql";
 
     private PiecesFixture() {}
 
@@ -76,5 +84,36 @@ public final class PiecesFixture {
                 })
                 .run(new Run(term, "notify", SLOT, 1, false));
         return effects;
+    }
+
+    public static void writeUnsent(Path target) throws Exception {
+        try (Database database = Database.postgresql();
+                Terms terms = new Terms()) {
+            Term term = terms.of(GuardedLedger.ELECTION, GuardedLedger.TOKEN);
+            mail(database, term, Set.of("refused", "resent"));
+            mail(database, term, Set.of("refused"));
+            database.save(target.resolve(UNSENT));
+        }
+    }
+
+    /** Attempts the job {@code mail}, which sends nothing in the pieces that are named. Returns the sent ones. */
+    public static List<String> mail(Database database, Term term, Set<String> unsent) throws Exception {
+        List<String> sent = new ArrayList<>();
+        try {
+            JdbcJob.guardedInPieces("mail", database.source(), (pieces, slot) -> {
+                        for (String piece : List.of("resent", "refused")) {
+                            pieces.atMostOnce(piece, key -> {
+                                if (unsent.contains(piece)) {
+                                    throw new NothingSentException(new ConnectException());
+                                }
+                                sent.add(piece);
+                            });
+                        }
+                    })
+                    .run(new Run(term, "mail", SLOT, 1, false));
+        } catch (NothingSentException expected) {
+            // The next attempt goes on with that piece.
+        }
+        return sent;
     }
 }

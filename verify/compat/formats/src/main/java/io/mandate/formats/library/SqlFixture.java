@@ -70,7 +70,7 @@ public final class SqlFixture {
         }
     }
 
-    /** Writes the row by which a named schema says whom it serves. Releases before 0.0.5 have none. */
+    /** Writes the row by which a named schema says whom it serves. */
     public static void writeNamedSchema(Path target) throws Exception {
         try (Database database = Database.postgresql()) {
             Database named = database.newSchema("ops");

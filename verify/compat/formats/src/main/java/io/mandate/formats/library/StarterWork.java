@@ -11,10 +11,7 @@ import java.lang.reflect.Method;
  * is not public, and because Spring's dependencies clash with those of a node.
  */
 public final class StarterWork {
-    /** Releases up to 0.0.5 have the class in the starter's root package. */
-    public static final String CLASS = StarterWork.class.getResource("/io/mandate/spring/boot/LeaderWork.class") == null
-            ? "io.mandate.spring.boot.internal.annotations.LeaderWork"
-            : "io.mandate.spring.boot.LeaderWork";
+    public static final String CLASS = "io.mandate.spring.boot.internal.annotations.LeaderWork";
 
     private final Object work;
 

@@ -48,8 +48,8 @@ import java.util.function.Supplier;
  * Writes the data directories of a cluster, its backup, and a directory that was restored from the backup.
  *
  * <p>The content is written in two rounds with the same kinds of commands. The first round ends up in the snapshots,
- * and the second one is only in the log, so that both encodings of each thing are read. From 771cf597 on, the nodes
- * themselves add checkpoints of the idle leases, and comparisons of their replicas.
+ * and the second one is only in the log, so that both encodings of each thing are read. The nodes themselves add
+ * checkpoints of the idle leases, and comparisons of their replicas.
  */
 public final class ClusterFixture {
     /** The snapshots have round 1, and the log has round 2. */
@@ -108,11 +108,7 @@ public final class ClusterFixture {
         UntrustedDisk.mark(target, "its data differ from those of the majority");
         // The result is the exception that would end the node.
         var unused = RefusedDisk.mark(FixtureNodes.alone(target), 0);
-    }
-
-    /** Writes the mark of a directory that has writes which the leader lacks. Releases before 0.0.4 have none. */
-    public static void writeMarkOfNewerDisk(Path target) {
-        var unused = NewerDisk.mark(target, "the leader lacks its entry 7");
+        unused = NewerDisk.mark(target, "the leader lacks its entry 7");
     }
 
     private static void firstRound(FixtureNodes cluster, Path directories) throws IOException {

@@ -54,7 +54,7 @@ public record EtcdClient(Channel node, int group, String token) {
         return new EtcdClient(with(node, "mandate-request-id", Long.toHexString(lease) + "/" + number), group, token);
     }
 
-    /** Lets the revision leap above a number. A node of 1230f2af does nothing. */
+    /** Lets the revision leap above a number. */
     public void raiseRevisionAbove(long revision) {
         new EtcdClient(with(node, "mandate-revision-above", Long.toString(revision)), group, token)
                 .kv()

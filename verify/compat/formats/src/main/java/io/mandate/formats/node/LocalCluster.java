@@ -19,10 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/**
- * Nodes in this JVM, and clients of them. It uses only what every release since 1230f2af offers, because it also runs
- * on their jars.
- */
+/** Nodes in this JVM, and clients of them. It also runs on the jars of the latest release. */
 public final class LocalCluster implements AutoCloseable {
     /** Only a fault takes so long. */
     public static final Duration TIMEOUT = Duration.ofMinutes(3);
