@@ -13,18 +13,18 @@ import java.util.stream.Stream;
 
 /** The library on which the branches run. */
 record Build(String classPath, boolean hasSessionGuard) {
-    private static final String RELEASED_COMMIT = "076d16a0";
+    private static final String FAULTY_COMMIT = "076d16a0";
 
     static Build present() {
         return new Build(System.getProperty("java.class.path"), true);
     }
 
-    /** The jars of 0.0.4 in place of the present library, with the drivers and the pool of this build. */
-    static Build released() {
-        Path jars = Path.of(System.getenv().getOrDefault("RELEASED_BUILDS", ""), RELEASED_COMMIT, "library");
+    /** A library with faults that the bank must find, with the drivers and the pool of this build. */
+    static Build faulty() {
+        Path jars = Path.of(System.getenv().getOrDefault("RELEASED_BUILDS", ""), FAULTY_COMMIT, "library");
         if (!Files.isDirectory(jars)) {
-            throw new IllegalStateException("RELEASED_BUILDS must name a directory that has " + RELEASED_COMMIT
-                    + "/library: verify/servers/install builds it from the git history");
+            throw new IllegalStateException("RELEASED_BUILDS must name a directory that has " + FAULTY_COMMIT
+                    + "/library: verify/servers/install --faulty builds it from the git history");
         }
         List<Path> library = List.of(origin(Election.class), origin(JdbcStore.class));
         Stream<String> others = Stream.of(present().classPath.split(File.pathSeparator, -1))

@@ -16,13 +16,13 @@ import java.util.Locale;
 public final class RecordedRun {
     private RecordedRun() {}
 
-    /** The arguments are the directory of results, "present" or "released", the first seed, and how many. */
+    /** The arguments are the directory of results, "present" or "faulty", the first seed, and how many. */
     public static void main(String[] arguments) {
         try {
             Build build = switch (arguments[1]) {
                 case "present" -> Build.present();
-                case "released" -> Build.released();
-                default -> throw new IllegalArgumentException("name present or released, not " + arguments[1]);
+                case "faulty" -> Build.faulty();
+                default -> throw new IllegalArgumentException("name present or faulty, not " + arguments[1]);
             };
             Path directory = Files.createDirectories(Path.of(arguments[0], "bank", arguments[1]));
             List<Result> results = run(build, Long.parseLong(arguments[2]), Long.parseLong(arguments[3]), directory);

@@ -15,26 +15,26 @@ import java.util.function.Predicate;
 /** {@code ./dev bank} and {@code ./dev seed bank}. The exit code is 1 if there is a fault, and 2 if nothing ran. */
 public final class Run {
     private static final String ARGUMENTS =
-            "minutes [1-9]\\d{0,4}( released| session| failover)?|seed -?\\d{1,18}( released)?";
+            "minutes [1-9]\\d{0,4}( faulty| session| failover)?|seed -?\\d{1,18}( faulty)?";
 
     private Run() {}
 
     /**
-     * The arguments are "minutes" or "seed", a number, and optionally "released" or, after minutes, "session" or
+     * The arguments are "minutes" or "seed", a number, and optionally "faulty" or, after minutes, "session" or
      * "failover".
      */
     public static void main(String[] arguments) throws Exception {
         if (!String.join(" ", arguments).matches(ARGUMENTS)) {
-            System.err.println(
-                    "usage: ./dev bank MINUTES [released|session|failover], or ./dev seed bank SEED [released]");
+            System.err.println("usage: ./dev bank MINUTES [faulty|session|failover], or ./dev seed bank SEED [faulty]");
             System.exit(2);
         }
         long number = Long.parseLong(arguments[1]);
         String option = arguments.length == 2 ? "" : arguments[2];
-        Build build = option.equals("released") ? Build.released() : Build.present();
+        Build build = option.equals("faulty") ? Build.faulty() : Build.present();
         boolean isReplay = arguments[0].equals("seed");
         if (isReplay && !build.canRun(Setup.of(number))) {
-            System.err.println("seed " + number + " needs SessionGuard, which 0.0.4 lacks: leave out \"released\"");
+            System.err.println(
+                    "seed " + number + " needs SessionGuard, which that library lacks: leave out \"faulty\"");
             System.exit(2);
         }
         Predicate<Setup> isWanted = switch (option) {

@@ -32,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * A candidate that answers each line of its input with one line. It uses only the API of the oldest release, and runs
- * with the jars of any build.
+ * A candidate that answers each line of its input with one line. It runs with the jars of the release, and with the
+ * present ones.
  */
 public final class CommandedCandidate {
     static final String ANSWER = "answer ";
@@ -132,7 +132,7 @@ public final class CommandedCandidate {
         return guards.stream().map(guard -> once(guard, operationId, term)).toList();
     }
 
-    /** Repeats an operation that the store has not answered: 0.0.2 waits for only a second, also on a busy machine. */
+    /** Repeats an operation that the store has not answered, as on a busy machine. */
     private String once(Guard<?> guard, String operationId, Term term) {
         for (int attempt = 1; ; attempt++) {
             try {

@@ -29,10 +29,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A cluster goes from a release to the present build, one node after the other. Group 0 has the load of the history
@@ -50,19 +49,10 @@ class RollingUpgradeTest {
 
     private volatile boolean upgraded;
 
-    @Tag("long")
-    @ParameterizedTest(name = "from {0}")
-    @MethodSource("io.mandate.verify.process.ReleasedBuild#older")
+    @Test
     @Timeout(600)
-    void theSameHoldsFromOlderReleases(ReleasedBuild released, @TempDir Path directory) throws Exception {
-        noAcknowledgedWriteIsLostAndTokensKeepGrowing(released, directory);
-    }
-
-    @ParameterizedTest(name = "from {0}")
-    @MethodSource("io.mandate.verify.process.ReleasedBuild#recent")
-    @Timeout(600)
-    void noAcknowledgedWriteIsLostAndTokensKeepGrowing(ReleasedBuild released, @TempDir Path directory)
-            throws Exception {
+    void noAcknowledgedWriteIsLostAndTokensKeepGrowing(@TempDir Path directory) throws Exception {
+        ReleasedBuild released = ReleasedBuild.find();
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try (ProcessCluster cluster = ProcessCluster.of(
                                 released.server(), 3, directory, "--groups", "2", "--snapshot-count", "200")

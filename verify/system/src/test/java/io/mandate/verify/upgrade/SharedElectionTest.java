@@ -33,14 +33,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** The library of a release and the present one, each in its own JVM, share an election and its guards. */
+/** The library of the release and the present one, each in its own JVM, share an election and its guards. */
 @Tag("servers")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SharedElectionTest {
+    private final ReleasedBuild release = ReleasedBuild.find();
     private final List<Candidate> started = new ArrayList<>();
 
     @TempDir
@@ -53,69 +52,38 @@ class SharedElectionTest {
 
     @Test
     void onANode() throws Exception {
-        shareOnANode(ReleasedBuild.recent());
-    }
-
-    @Test
-    void onAStoreWithoutLeases() throws Exception {
-        shareOnAStoreWithoutLeases(ReleasedBuild.recent());
-    }
-
-    @Tag("long")
-    @Test
-    void olderReleasesOnANode() throws Exception {
-        shareOnANode(ReleasedBuild.older());
-    }
-
-    @Tag("long")
-    @Test
-    void olderReleasesOnAStoreWithoutLeases() throws Exception {
-        shareOnAStoreWithoutLeases(ReleasedBuild.older());
-    }
-
-    private void shareOnANode(List<ReleasedBuild> releases) throws Exception {
         try (ProcessCluster cluster =
                 ProcessCluster.of(TestedServer.mandate(), 1, directory).start()) {
-            shareBothWays(releases, "etcd://" + cluster.endpoints().get(0));
+            shareBothWays("etcd://" + cluster.endpoints().get(0));
         }
     }
 
-    /** The operations write to an enforced table, of which the releases before 0.0.4 know nothing. */
-    private void shareOnAStoreWithoutLeases(List<ReleasedBuild> releases) throws Exception {
+    /** The operations write to an enforced table. */
+    @Test
+    void onAStoreWithoutLeases() throws Exception {
         try (EmbeddedPostgres postgres = Postgres.start(
                         builder -> builder.setServerConfig("fsync", "on").setServerConfig("synchronous_commit", "on"));
                 Connection connection = postgres.getPostgresDatabase().getConnection();
                 Statement sql = connection.createStatement()) {
             sql.execute("CREATE TABLE entry (id INT)");
-            Enforcement enforcement = Enforcement.on("entry");
-            releases.forEach(released -> enforcement.resourcePrefix(released + "-"));
+            Enforcement enforcement = Enforcement.on("entry").resourcePrefix("release-");
             enforcement.apply(postgres.getPostgresDatabase());
 
-            shareBothWays(releases, postgres.getJdbcUrl("postgres", "postgres"));
+            shareBothWays(postgres.getJdbcUrl("postgres", "postgres"));
 
             enforcement.remove(postgres.getPostgresDatabase());
             assertThat(sql.executeUpdate("DELETE FROM entry"))
-                    .as("two operations in each of two elections for each release")
-                    .isEqualTo(4 * releases.size());
+                    .as("two operations in each of two elections")
+                    .isEqualTo(4);
         }
     }
 
-    /** 0.0.2 hands over at its next poll, which can take five TTLs. */
-    @Tag("long")
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.mandate.verify.process.ReleasedBuild#older")
-    void aJobRunsBesideOlderReleasesToo(ReleasedBuild released) throws Exception {
-        aJobRunsBesideALeaderOfTheReleaseThatLacksItAndThenOnceForEachSlotInBothBuilds(released);
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.mandate.verify.process.ReleasedBuild#recent")
-    void aJobRunsBesideALeaderOfTheReleaseThatLacksItAndThenOnceForEachSlotInBothBuilds(ReleasedBuild released)
-            throws Exception {
+    @Test
+    void aJobRunsBesideALeaderOfTheReleaseThatLacksItAndThenOnceForEachSlotInBothBuilds() throws Exception {
         try (ProcessCluster cluster =
                 ProcessCluster.of(TestedServer.mandate(), 1, directory).start()) {
             String store = "etcd://" + cluster.endpoints().get(0);
-            Candidate old = new Candidate(store, "jobs", "old", released);
+            Candidate old = new Candidate(store, "jobs", "old", release);
             Candidate present = new Candidate(store, "jobs", "present", null);
             old.ask("work without a job");
             eventually("the release leads", () -> old.ask("candidates"), "[old]"::equals);
@@ -128,7 +96,7 @@ class SharedElectionTest {
             try (EtcdStore reader = EtcdStore.connect(cluster.endpoints().get(0))) {
                 Jobs jobs = Jobs.of(reader, "jobs");
                 assertThat(jobs.history(jobs.list().get().get(0).name()).get())
-                        .as("the history, which a release before 0.0.5 drops when it leads")
+                        .as("the history, after both builds have led")
                         .extracting(NumberedRun::number)
                         .contains(1L);
             }
@@ -155,15 +123,12 @@ class SharedElectionTest {
     }
 
     /**
-     * Each release shares two elections with the present build, and leads first in one of them. The pairs take each
-     * step in turn, so that they wait for their TTLs together, and only one of them computes at a time.
+     * The release shares two elections with the present build, and leads first in one of them. The pairs take each step
+     * in turn, so that they wait for their TTLs together, and only one of them computes at a time.
      */
-    private void shareBothWays(List<ReleasedBuild> releases, String store) throws Exception {
-        List<Pair> pairs = new ArrayList<>();
-        for (ReleasedBuild released : releases) {
-            pairs.add(new Pair(store, released + "-begins", released, null));
-            pairs.add(new Pair(store, released + "-follows", null, released));
-        }
+    private void shareBothWays(String store) throws Exception {
+        List<Pair> pairs = List.of(
+                new Pair(store, "release-begins", release, null), new Pair(store, "release-follows", null, release));
         for (Pair pair : pairs) {
             pair.queueUp();
         }
@@ -269,11 +234,9 @@ class SharedElectionTest {
             commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
             answers = process.inputReader(StandardCharsets.UTF_8);
             Path library = Path.of(ask("library"));
-            for (ReleasedBuild release : ReleasedBuild.all()) {
-                assertThat(library.startsWith(release.jars().toRealPath()))
-                        .as("whether %s runs %s", description, release)
-                        .isEqualTo(release.equals(released));
-            }
+            assertThat(library.startsWith(release.jars().toRealPath()))
+                    .as("whether %s runs %s", description, release)
+                    .isEqualTo(release.equals(released));
         }
 
         String ask(String command) throws IOException {

@@ -44,14 +44,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** All SQL that is shipped or printed, through Flyway and Liquibase on its own database. */
 @Tag("servers")
 class MigrationToolsTest {
-    /** Release 0.0.4, whose files Flyway cannot run on MySQL and MariaDB. */
-    private static final String FOURTH = "076d16a0";
+    /** The first release with files. Flyway cannot run those for MySQL and MariaDB. */
+    private static final String FIRST = "076d16a0";
 
-    /** Release 0.0.5. */
-    private static final String FIFTH = "2f435b65";
-
-    /** Release 0.0.6, the latest. */
-    private static final String SIXTH = "e6153a92";
+    /** All releases after the first have the same files. */
+    private static final String LATEST = "59c33af1";
 
     private enum Tool {
         FLYWAY,
@@ -88,11 +85,11 @@ class MigrationToolsTest {
     }
 
     static List<Arguments> latestMigrations() {
-        return migrationsOf(SIXTH);
+        return migrationsOf(LATEST);
     }
 
     static List<Arguments> olderMigrations() {
-        return migrationsOf(FOURTH, FIFTH);
+        return migrationsOf(FIRST);
     }
 
     private static List<Arguments> migrationsOf(String... releases) {
@@ -100,7 +97,7 @@ class MigrationToolsTest {
         for (String vendor : List.of("postgresql", "mysql", "mariadb", "h2", "sqlite")) {
             for (Tool tool : Tool.values()) {
                 for (String release : releases) {
-                    if (!release.equals(FOURTH) || tool != Tool.FLYWAY || !vendor.matches("mysql|mariadb")) {
+                    if (!release.equals(FIRST) || tool != Tool.FLYWAY || !vendor.matches("mysql|mariadb")) {
                         all.add(Arguments.of(release, vendor, tool));
                     }
                 }
@@ -133,12 +130,12 @@ class MigrationToolsTest {
         assertKept(url);
     }
 
-    /** The files of 0.0.4 begin with "--liquibase", and to MySQL two dashes without a space are no comment. */
+    /** The first files begin with "--liquibase", and to MySQL two dashes without a space are no comment. */
     @ParameterizedTest
     @ValueSource(strings = {"mysql", "mariadb"})
     void aMigrationThatHasFailedWithTheReleaseNeedsARepairAndNothingElse(String vendor) throws Exception {
         String url = database(vendor);
-        copyReleased(FOURTH, vendor);
+        copyReleased(FIRST, vendor);
         assertThatThrownBy(flyway(url)::migrate).hasMessageContaining("error in your SQL syntax");
         copy(vendor, getClass().getClassLoader());
         assertThatThrownBy(flyway(url)::migrate).hasMessageContaining("repair");
@@ -153,7 +150,7 @@ class MigrationToolsTest {
     @ParameterizedTest
     @CsvSource({"oracle, SQLCODE <> -955", "sqlserver, IF OBJECT_ID", "spanner, IF NOT EXISTS"})
     void theOtherFilesExpectTheirTablesAndKeepLiquibasesChecksums(String vendor, String check) throws Exception {
-        for (String release : List.of(FOURTH, FIFTH, SIXTH)) {
+        for (String release : List.of(FIRST, LATEST)) {
             copyReleased(release, vendor);
             List<ChangeSet> released = changeSets();
             copy(vendor, getClass().getClassLoader());
@@ -266,17 +263,25 @@ class MigrationToolsTest {
         String builds = Objects.requireNonNull(
                 System.getenv("RELEASED_BUILDS"), "RELEASED_BUILDS is not set: see verify/servers/install");
         List<URL> jars = new ArrayList<>();
-        for (Path jar : sorted(Path.of(builds, release, "library"))) {
+        for (Path jar : sorted(Path.of(builds, LATEST, "library"))) {
             jars.add(jar.toUri().toURL());
         }
         try (URLClassLoader loader = new URLClassLoader(jars.toArray(URL[]::new), null)) {
             copy(vendor, loader);
         }
+        if (release.equals(FIRST)) {
+            // The fixture has only the files that differ from the latest ones.
+            copyFrom("migrations-" + FIRST + "/" + vendor, getClass().getClassLoader());
+        }
     }
 
     private void copy(String vendor, ClassLoader jars) throws IOException {
+        copyFrom("META-INF/mandate/sql/" + vendor, jars);
+    }
+
+    private void copyFrom(String folder, ClassLoader jars) throws IOException {
         for (String file : List.of("R__mandate_guard.sql", "R__mandate_store.sql")) {
-            try (InputStream text = jars.getResourceAsStream("META-INF/mandate/sql/" + vendor + "/" + file)) {
+            try (InputStream text = jars.getResourceAsStream(folder + "/" + file)) {
                 if (text != null) {
                     Files.write(migrations.resolve(file), text.readAllBytes());
                 }

@@ -8,7 +8,10 @@ import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** A pool with its {@link SessionGuard}. Only this class names that API, because 0.0.4 lacks it. Thread-safe. */
+/**
+ * A pool with its {@link SessionGuard}. Only this class names that API, because the faulty library lacks it.
+ * Thread-safe.
+ */
 final class WatchedPool {
     private final WatchedDataSource source;
     private @Nullable SessionGuard guard;

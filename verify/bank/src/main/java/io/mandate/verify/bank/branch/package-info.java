@@ -1,5 +1,5 @@
 /**
- * A process of the bank. It also runs on the jars of 0.0.4, so it uses only the API of that release, except in
+ * A process of the bank. It also runs on the faulty library, so it uses only the API of that one, except in
  * {@code WatchedPool}, which is not loaded there.
  */
 @NullMarked

@@ -10,7 +10,7 @@ public enum Way {
     SQL,
     /**
      * Plain JDBC under a {@code SessionGuard} for each lock, committed by the driver or by SQL. It mixes with no other
-     * way, because its fences are not theirs, and it does not run on the jars of 0.0.4.
+     * way, because its fences are not theirs, and it does not run on the faulty library.
      *
      * <p>The bystander shares the watched pool, and takes every second turn under a session guard for its own lock.
      * Every second paused holder keeps its own term, which knows that it has ended. Balances are read from the primary,

@@ -9,14 +9,16 @@ import java.util.stream.Stream;
 /** The jars of the library that an instance runs on. The instance's own code is always that of the present build. */
 enum Build {
     PRESENT,
-    /** Release 0.0.3, whose faults the scenarios must find. It has no step that moves an election. */
-    RELEASED;
+    /** The release from which the scenarios upgrade. */
+    RELEASED,
+    /** A library with faults that the scenarios must find. It has no step that moves an election. */
+    FAULTY;
 
-    /** Ends the name of a run in which all instances have the release. */
-    static final String SUFFIX = "-released";
+    /** Ends the name of a run in which all instances have the faulty library. */
+    static final String SUFFIX = "-faulty";
 
     static Build ofRun(String name) {
-        return name.endsWith(SUFFIX) ? RELEASED : PRESENT;
+        return name.endsWith(SUFFIX) ? FAULTY : PRESENT;
     }
 
     String classPath() {
@@ -24,7 +26,7 @@ enum Build {
         if (this == PRESENT) {
             return own;
         }
-        Path jars = ReleasedBuild.named("0.0.3").jars();
+        Path jars = (this == FAULTY ? ReleasedBuild.faulty("771cf597") : ReleasedBuild.find()).jars();
         Stream<String> rest = Stream.of(own.split(File.pathSeparator, -1))
                 .filter(entry -> !entry.matches(".*/mandate-(election|store)-[^/]*"));
         return Stream.concat(Stream.of(jars + "/*"), rest).collect(Collectors.joining(File.pathSeparator));

@@ -18,7 +18,7 @@ record ChangePlan(Change change, boolean onNode, boolean frozen, boolean upgrade
             case TABLE_MOVED, TABLE_CHANGED_WITHOUT_MOVE, SYNCHRONOUS_FAILOVER -> false;
             default -> Math.floorMod(index + lap + lap / 2, 2) == 1;
         };
-        // A transaction of the release does not show its token, so no successor can end it.
+        // The harder form of an upgrade has a move in place of a frozen leader.
         boolean upgrade = change == Change.BUILD_UPGRADED;
         return new ChangePlan(change, onNode, harder && !upgrade, harder && upgrade);
     }

@@ -37,7 +37,7 @@ final class ChangeScenario implements Closeable {
         this.stores = new ChangedStores(plan, scratch);
         this.before = new Place(stores.first(), ELECTION);
         try {
-            Build first = plan.change() == Change.BUILD_UPGRADED ? Build.RELEASED : build;
+            Build first = plan.change() == Change.BUILD_UPGRADED && build == Build.PRESENT ? Build.RELEASED : build;
             this.fleet = new Fleet(stores.stage(), new Deployment(first, before), directory, journal);
         } catch (IOException | RuntimeException failed) {
             stores.close();

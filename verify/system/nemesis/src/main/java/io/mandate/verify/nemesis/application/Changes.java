@@ -23,7 +23,9 @@ public final class Changes {
 
     public static List<Result> run(String name, Seeds seeds, Path results, Path scratch)
             throws InterruptedException, ExecutionException {
-        Build.RELEASED.classPath(); // fails here, and not in a scenario, if the release is missing
+        // These fail here, and not in a scenario, if a build is missing.
+        Build.RELEASED.classPath();
+        Build.ofRun(name).classPath();
         ExecutorService threads = Executors.newFixedThreadPool(
                 Math.min(AT_ONCE_MAX, Runtime.getRuntime().availableProcessors()));
         try {

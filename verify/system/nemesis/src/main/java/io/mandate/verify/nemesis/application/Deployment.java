@@ -16,6 +16,6 @@ record Deployment(Build build, Place place, @Nullable Move move) {
 
     /** Returns this deployment with a move from that place, if its build can make one. */
     Deployment movedFrom(Place former) {
-        return build == Build.RELEASED ? this : new Deployment(build, place, new Move("deployment-2", former));
+        return build == Build.FAULTY ? this : new Deployment(build, place, new Move("deployment-2", former));
     }
 }

@@ -40,10 +40,10 @@ public final class Clusters {
                 : List.of(Subject.valueOf(server.toUpperCase(Locale.ROOT)));
         // A server that is missing is named now, and not after an hour.
         for (Subject subject : subjects) {
-            subject.binary(size);
+            subject.binary();
             if (seeds.all().stream()
                     .anyMatch(seed -> Scenario.of(seed, size, subject).upgrades())) {
-                Subject.RELEASED.binary(size);
+                Subject.RELEASED.binary();
             }
         }
         Clusters clusters = new Clusters(size, results, scratch);

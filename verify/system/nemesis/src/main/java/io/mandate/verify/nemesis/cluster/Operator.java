@@ -30,7 +30,7 @@ final class Operator {
             Machine machine = testbed.machines.get(index);
             testbed.journal.note("upgrading " + machine);
             machine.node().stop(ProcessCluster.STOP_TIMEOUT);
-            machine.install(testbed.workshop.subject().binary(Size.SMALL));
+            machine.install(testbed.workshop.subject().binary());
             testbed.cluster.restart(index);
         }
         return () -> true;

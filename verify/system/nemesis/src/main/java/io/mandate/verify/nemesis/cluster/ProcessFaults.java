@@ -83,9 +83,7 @@ final class ProcessFaults {
             // Fills what the node's own clients have freed meanwhile.
             IntStream.range(0, DESCRIPTORS_MAX / 10).forEach(more -> leaked.add(leak(victim)));
             try {
-                if (testbed.isMonitored) {
-                    List.of("/livez", "/metrics").forEach(path -> probe(testbed, victim, path));
-                }
+                List.of("/livez", "/metrics").forEach(path -> probe(testbed, victim, path));
             } finally {
                 leaked.forEach(ProcessFaults::close);
             }

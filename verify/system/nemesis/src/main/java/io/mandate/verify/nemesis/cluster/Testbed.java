@@ -27,9 +27,6 @@ final class Testbed implements AutoCloseable {
     private final List<Disk> disks = new ArrayList<>();
     private @Nullable Clients clients;
 
-    /** Whether the nodes have a monitoring address. */
-    final boolean isMonitored;
-
     /** The nodes' logs stay in the directory. */
     Testbed(Workshop workshop, Scenario scenario, Path directory, Journal journal) {
         this.workshop = workshop;
@@ -42,12 +39,10 @@ final class Testbed implements AutoCloseable {
             flags.addAll(List.of("--groups", Integer.toString(scenario.groups())));
         }
         Subject subject = scenario.upgrades() ? Subject.RELEASED : workshop.subject();
-        // The oldest release has no monitoring address.
-        this.isMonitored = subject != Subject.RELEASED;
-        if (isMonitored) {
+        if (subject != Subject.FAULTY) {
             flags.addAll(List.of("--listen-metrics-urls", ProcessFaults.monitoringUrl("0.0.0.0")));
         }
-        ServerBinary first = subject.binary(scenario.size());
+        ServerBinary first = subject.binary();
         this.cluster =
                 ProcessCluster.at(first, Network.hosts(scenario.nodes()), directory, flags.toArray(String[]::new));
         for (int index = 0; index < scenario.nodes(); index++) {

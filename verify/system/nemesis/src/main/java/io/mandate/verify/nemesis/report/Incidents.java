@@ -28,9 +28,9 @@ final class Incidents {
             return run.startsWith("simulations/") && verdict.equals("excused");
         }
 
-        /** An earlier release is run only to show that the scenario can fail, so one of its causes is enough. */
+        /** A faulty build is run only to show that the scenario can fail, so one of its causes is enough. */
         Row kindOfRow() {
-            return new Row(run, verdict, run.endsWith("released") ? "" : kind(cause));
+            return new Row(run, verdict, run.endsWith("faulty") ? "" : kind(cause));
         }
     }
 

@@ -31,13 +31,13 @@ public final class Report {
     private static final String APPLICATIONS = "applications";
     private static final String NOT_RUN = "This has not been run.";
 
-    /** The runs of earlier releases, which have faults that the scenarios must find. */
+    /** The runs of builds with faults that the scenarios must find. */
     private static final List<String> CONTROLS = List.of(
-            "clusters/released",
-            "large-clusters/released",
-            "applications/mandate-released",
-            "applications/postgresql-released",
-            "applications/changes-released");
+            "clusters/faulty",
+            "large-clusters/faulty",
+            "applications/mandate-faulty",
+            "applications/postgresql-faulty",
+            "applications/changes-faulty");
 
     private final Path results;
 
@@ -50,7 +50,7 @@ public final class Report {
         this.results = results;
     }
 
-    /** Returns the results that judge this build: not those of etcd, earlier releases and other libraries. */
+    /** Returns the results that judge this build: not those of etcd, faulty builds and other libraries. */
     public static List<Result> write(Path results, Path docs) throws IOException {
         Report report = new Report(results);
         Map<String, List<Result>> guarded = report.ours(APPLICATIONS, GUARDED);
@@ -98,8 +98,7 @@ public final class Report {
     }
 
     private Table bank() throws IOException {
-        return Tables.bank(
-                ours("bank/present"), List.copyOf(read("bank/released").values()));
+        return Tables.bank(ours("bank/present"), List.copyOf(read("bank/faulty").values()));
     }
 
     private Table spring() throws IOException {

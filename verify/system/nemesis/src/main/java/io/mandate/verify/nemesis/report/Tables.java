@@ -87,13 +87,13 @@ final class Tables {
         return table;
     }
 
-    /** A row for each database or proxy, and one for the control on the released jars. */
-    static Table bank(List<Result> present, List<Result> released) {
+    /** A row for each database or proxy, and one for the control on the faulty jars. */
+    static Table bank(List<Result> present, List<Result> faulty) {
         Map<String, List<Result>> rows = new LinkedHashMap<>();
         present.forEach(seed -> rows.computeIfAbsent(seed.text("server"), first -> new ArrayList<>())
                 .add(seed));
-        if (!released.isEmpty()) {
-            rows.put("released", released);
+        if (!faulty.isEmpty()) {
+            rows.put("faulty", faulty);
         }
         Table table = new Table("setup", "seeds", "failed", "transfers", "stale holders stopped");
         rows.forEach((name, all) -> table.row(

@@ -6,7 +6,7 @@ import io.mandate.election.store.LeaseStore;
 import javax.sql.DataSource;
 
 /**
- * The step that an instance takes before it joins. It has a class of its own because 0.0.3 cannot link it.
+ * The step that an instance takes before it joins. It has a class of its own because the faulty library cannot link it.
  *
  * @param from the place of the deployment before; the same place after a store was emptied or put back
  */

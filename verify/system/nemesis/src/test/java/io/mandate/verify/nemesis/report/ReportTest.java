@@ -114,11 +114,11 @@ class ReportTest {
 
     @Test
     void anEarlierReleaseHasOneRowForAllItsFailures() throws IOException {
-        scenario("bank/released/seed-2", result -> result.found("LOST_UPDATE: account 1"));
-        scenario("bank/released/seed-5", result -> result.found("SERVER_DETACHED: the primary"));
+        scenario("bank/faulty/seed-2", result -> result.found("LOST_UPDATE: account 1"));
+        scenario("bank/faulty/seed-5", result -> result.found("SERVER_DETACHED: the primary"));
 
         assertThat(page())
-                .contains("| bank/released | failed | `LOST_UPDATE: account 1` | 2, 5 |")
+                .contains("| bank/faulty | failed | `LOST_UPDATE: account 1` | 2, 5 |")
                 .doesNotContain("SERVER_DETACHED");
         assertThat(docs.resolve("verification-seeds.tsv")).content().contains("SERVER_DETACHED");
     }
@@ -128,14 +128,14 @@ class ReportTest {
         scenario(
                 "bank/present/seed-2",
                 result -> result.add("server", "mysql").add("committed", 60).add("stale-ended", 3));
-        scenario("bank/released/seed-2", result -> result.found("LOST_UPDATE: account 1"));
+        scenario("bank/faulty/seed-2", result -> result.found("LOST_UPDATE: account 1"));
         failsafe("spring/jobs", """
                 <testcase name="one" classname="a.JobTest"/>
                 <testcase name="other" classname="a.RequestTest"><failure message="twice"/></testcase>""");
         failsafe("deployments/7", "<testcase name='all' classname='a.RollingTest'/>");
 
         assertThat(page())
-                .contains("| mysql | 1 | 0 | 60 | 3 |", "| released | 1 | 1 |", "transaction | 2 | 1 |", "| 7 rolling");
+                .contains("| mysql | 1 | 0 | 60 | 3 |", "| faulty | 1 | 1 |", "transaction | 2 | 1 |", "| 7 rolling");
         assertThat(Report.write(results, docs))
                 .hasSize(3)
                 .flatMap(Result::findings)
@@ -155,11 +155,11 @@ class ReportTest {
     @Test
     void onlyTheProductsRunsDecideTheVerdict() throws IOException {
         passed("clusters/mandate/seed-1", "applications/etcd/seed-1", "conformance/library-stores-s3");
-        for (String run : List.of("clusters/etcd", "clusters/released", "applications/fabric8")) {
+        for (String run : List.of("clusters/etcd", "clusters/faulty", "applications/fabric8")) {
             scenario(run + "/seed-1", result -> result.found("NO_PROGRESS: for 20 s"));
         }
 
-        assertThat(page()).contains("| clusters/released | failed |", "| applications/fabric8 | failed |");
+        assertThat(page()).contains("| clusters/faulty | failed |", "| applications/fabric8 | failed |");
         assertThat(Report.write(results, docs))
                 .hasSize(3)
                 .allMatch(result -> result.findings().isEmpty());
