@@ -30,15 +30,13 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Three processes of the Spring example on PostgreSQL, through rolling deployments that each change a setting. Every
- * third version runs on the jars of the last release, which {@code verify/servers/install} builds. The system property
- * {@code deployments} runs only so many of them. The logs are in {@code target/deployments}.
+ * second version runs on the jars of the release, which {@code verify/servers/install} builds. The logs are in
+ * {@code target/deployments}.
  */
-@Tag("long")
 @Timeout(3_600)
 class RollingDeploymentsTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final int INSTANCES = 3;
-    private static final String LAST_RELEASE = "e6153a92";
 
     /** The example starts faster without its web server and its actuator. */
     private static final String UNUSED_JARS =
@@ -109,6 +107,7 @@ class RollingDeploymentsTest {
         database = postgres.getPostgresDatabase().getConnection();
         // Without a unique key, so that a second effect would show.
         query("CREATE TABLE effect (job text, slot text, instance text, version int, id serial)");
+        query("CREATE TABLE counted (job text, number bigint, version int, id serial)");
         query("CREATE TABLE held (instance text)");
     }
 
@@ -122,18 +121,36 @@ class RollingDeploymentsTest {
         }
     }
 
+    /** The instances go from the release to the present library one by one, and then back. */
     @Test
+    @Tag("servers")
+    void anApplicationRunsBesideTheReleaseAndIsRolledBack() throws Exception {
+        deployAll(List.of("mandate.priority=10", "cron=\"1/2 * * * * *\""));
+
+        assertAllIsAccountedFor();
+    }
+
+    /** The system property {@code deployments} runs only so many of them. */
+    @Test
+    @Tag("long")
     void everySlotHasItsEffectOnceOrItsSkipIsLogged() throws Exception {
+        deployAll(DEPLOYMENTS.subList(0, Integer.getInteger("deployments", DEPLOYMENTS.size())));
+
+        assertThat(assertAllIsAccountedFor()).containsKeys("changes of the schedule", "runs that outlasted the drain");
+    }
+
+    private void deployAll(List<String> deployments) throws Exception {
         Instant began = Instant.now();
         archiveClasses();
         for (int i = 0; i < INSTANCES; i++) {
             start(FIRST);
         }
         Version present = FIRST;
-        List<String> deployments = DEPLOYMENTS.subList(0, Integer.getInteger("deployments", DEPLOYMENTS.size()));
+        awaitAllJobsOf(FIRST);
         for (int i = 0; i < deployments.size(); i++) {
             System.out.println(Instant.now() + " deployment " + (i + 1) + ": " + deployments.get(i));
             present = deploy(present, i + 1, List.of(deployments.get(i).split("; ", -1)));
+            awaitAllJobsOf(present);
         }
         for (int i = INSTANCES - 1; i >= 0; i--) {
             running.get(i).process.stop();
@@ -141,11 +158,40 @@ class RollingDeploymentsTest {
 
         System.out.println(started.size() + " processes in "
                 + Duration.between(began, Instant.now()).toSeconds() + " s");
+    }
+
+    /** Returns the totals of the job {@code changing}. */
+    private Map<String, Integer> assertAllIsAccountedFor() throws SQLException {
         Map<String, Integer> changing = account("changing", FIRST);
-        Map<String, Integer> steady = account("steady", FIRST.with(0, "fixedRate=\"1s\""));
+        for (String job : List.of("steady", "exact")) {
+            Map<String, Integer> totals = account(job, FIRST.with(0, "fixedRate=\"1s\""));
+            assertThat(totals.get("with one row"))
+                    .as("%s skips nothing: %s", job, faults)
+                    .isEqualTo(totals.get("slots"));
+        }
         assertThat(faults).as("the logs are in %s", directory).isEmpty();
-        assertThat(changing).containsKeys("changes of the schedule", "runs that outlasted the drain");
-        assertThat(steady.get("with one row")).as("CATCH_UP skips nothing").isEqualTo(steady.get("slots"));
+        List<Long> tokens = numbersOf("session");
+        List<Long> drawn = numbersOf("locked");
+        System.out.println("session: " + tokens.size() + " runs; locked: " + drawn.size() + " numbers");
+        assertThat(tokens).as("the tokens of the session-guarded job").isSorted();
+        assertThat(drawn).as("the numbers that were drawn under the lock").doesNotHaveDuplicates();
+        return changing;
+    }
+
+    private List<Long> numbersOf(String job) throws SQLException {
+        return query("SELECT number FROM counted WHERE job = '" + job + "' ORDER BY id").stream()
+                .map(Long::valueOf)
+                .toList();
+    }
+
+    private void awaitAllJobsOf(Version version) {
+        String sql = "SELECT job FROM effect WHERE version = %d UNION SELECT job FROM counted WHERE version = %<d"
+                .formatted(version.number());
+        eventually(
+                "version " + version.number() + " runs all jobs",
+                LIMIT,
+                () -> query(sql),
+                jobs -> jobs.containsAll(List.of("changing", "steady", "exact", "session", "locked")));
     }
 
     /** Returns the version that all instances have afterwards. Both versions have run the job by then. */
@@ -203,7 +249,7 @@ class RollingDeploymentsTest {
                 rows -> !rows.isEmpty());
     }
 
-    /** Makes the CDS archive of all later starts. The context ends before its candidates begin. */
+    /** Makes the CDS archive of all later starts on the present jars. The context ends before its candidates begin. */
     private void archiveClasses() throws Exception {
         try (StoreProcess training = launch(
                 "training",
@@ -219,10 +265,12 @@ class RollingDeploymentsTest {
 
     private void start(Version version) throws IOException {
         String name = "instance-" + started.size() + "-version-" + version.number();
-        String classes = File.pathSeparator + version.build(directory, jars);
-        List<String> options = version.number() % 3 == 0
-                ? List.of("-cp", jarsOfLastRelease() + classes)
-                : List.of("-XX:SharedArchiveFile=" + archive(), "-cp", jars + classes);
+        String library = version.isOnRelease() ? jarsOfRelease() : jars;
+        List<String> options =
+                new ArrayList<>(List.of("-cp", library + File.pathSeparator + version.build(directory, library)));
+        if (!version.isOnRelease()) {
+            options.add("-XX:SharedArchiveFile=" + archive());
+        }
         StoreProcess process = launch(name, options, version);
         Instance instance = new Instance(name, version, process);
         started.add(instance);
@@ -230,14 +278,16 @@ class RollingDeploymentsTest {
         process.await(name + " has started", LIMIT, () -> process.output().contains("Started BillingApplication"));
     }
 
-    private String jarsOfLastRelease() {
-        String builds = Objects.requireNonNull(
-                System.getenv("RELEASED_BUILDS"), "RELEASED_BUILDS is not set: see verify/servers/install");
-        return Stream.concat(
-                        Stream.of(Path.of(builds, LAST_RELEASE, "library") + File.separator + "*"),
-                        Stream.of(jars.split(File.pathSeparator, -1))
-                                .filter(jar -> !jar.matches(".*/mandate-(?!example)[^/]*")))
-                .collect(Collectors.joining(File.pathSeparator));
+    private String jarsOfRelease() throws IOException {
+        String home = Objects.requireNonNull(
+                System.getenv("RELEASED_MANDATE_HOME"), "RELEASED_MANDATE_HOME is not set: see verify/servers/install");
+        try (Stream<Path> released = Files.list(Path.of(home, "library"))) {
+            return Stream.concat(
+                            released.map(Path::toString),
+                            Stream.of(jars.split(File.pathSeparator, -1))
+                                    .filter(jar -> !jar.matches(".*/mandate-(?!example)[^/]*")))
+                    .collect(Collectors.joining(File.pathSeparator));
+        }
     }
 
     private StoreProcess launch(String name, List<String> options, Version version) throws IOException {
@@ -247,7 +297,7 @@ class RollingDeploymentsTest {
                 "com.example.billing.BillingApplication",
                 "--billing.cron=-",
                 "--mandate.candidate=" + name,
-                "--spring.datasource.hikari.maximum-pool-size=4",
+                "--spring.datasource.hikari.maximum-pool-size=8",
                 "--spring.datasource.url=" + postgres.getJdbcUrl("postgres", "postgres")));
         command.addAll(version.arguments());
         return StoreProcess.start(new ProcessBuilder(command), directory.resolve(name + ".log"));

@@ -17,9 +17,16 @@ import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 
 /**
- * One version of two jobs that are added to the Spring example, and share a guard's resource. The job {@code changing}
- * has the version's settings, and fails once in each slot whose second is a multiple of {@value #FAILS_EVERY}. The job
- * {@code steady} catches up every second in all versions.
+ * One version of the jobs that are added to the Spring example.
+ *
+ * <ul>
+ *   <li>{@code changing} has the version's settings, and fails once in each slot whose second is a multiple of
+ *       {@value #FAILS_EVERY}.
+ *   <li>{@code steady} catches up every second, and shares a guard's resource with {@code changing}.
+ *   <li>{@code exact} is an exactly-once job, which is due every second.
+ *   <li>{@code session} is a session-guarded job, which writes its token.
+ *   <li>{@code locked} runs on all instances, and draws the next number under a lock.
+ * </ul>
  *
  * @param settings attributes of the annotation with their values as in Java, and properties {@code mandate.*}
  */
@@ -35,9 +42,10 @@ record Version(int number, Map<String, String> settings) {
             import static io.mandate.election.MissedRuns.*;
 
             import io.mandate.election.Run;
-            import io.mandate.spring.boot.LeaderScheduled;
+            import io.mandate.spring.boot.*;
             import io.mandate.spring.boot.jdbc.*;
             import org.springframework.jdbc.core.JdbcTemplate;
+            import org.springframework.scheduling.annotation.Scheduled;
             import org.springframework.transaction.annotation.Transactional;
 
             @org.springframework.stereotype.Component
@@ -65,6 +73,28 @@ record Version(int number, Map<String, String> settings) {
                 void steady(Run run) throws InterruptedException {
                     System.out.println("work-began schedule=steady slot=" + run.slot());
                     write(run);
+                }
+
+                @GuardedJob(name = "exact", fixedRate = "1s")
+                void exact(Run run) {
+                    System.out.println("work-began schedule=exact slot=" + run.slot());
+                    database.update("INSERT INTO effect VALUES ('exact', ?, ?, $NUMBER)",
+                            run.slot().toString(), run.term().candidate());
+                }
+
+                @Scheduled(fixedDelay = 500)
+                @LeaderOnly(guarded = true)
+                void session() {
+                    database.update("INSERT INTO counted VALUES ('session', ?, $NUMBER)", CurrentTerm.get().token());
+                }
+
+                // The insertion is delayed, so that two holders would draw the same number.
+                @Scheduled(fixedDelay = 500)
+                @WithLock(name = "numbers")
+                void locked() {
+                    String next = "SELECT count(*) FROM counted WHERE job = 'locked'";
+                    database.update("INSERT INTO counted SELECT 'locked', ?, $NUMBER FROM pg_sleep(0.2)",
+                            database.queryForObject(next, Long.class));
                 }
 
                 private void write(Run run) throws InterruptedException {
@@ -110,6 +140,11 @@ record Version(int number, Map<String, String> settings) {
                     .isZero();
         }
         return classes;
+    }
+
+    /** Whether this version has the jars of the release, and not the present ones. */
+    boolean isOnRelease() {
+        return number % 2 == 0;
     }
 
     List<String> arguments() {
