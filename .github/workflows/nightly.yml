@@ -35,7 +35,7 @@ jobs:
       - run: apt-get -q update && apt-get -qy install ca-certificates git
       - uses: actions/checkout@v7
         with:
-          # The released builds are made from the history.
+          # The release is built from the history.
           fetch-depth: 0
       - uses: ./.github/actions/servers
       - run: .ci/long ${{ matrix.slice }}
