@@ -16,13 +16,11 @@ updates:
       - dependency-name: com.google.protobuf:protoc
       - dependency-name: com.google.protobuf:protobuf-java
       - dependency-name: io.grpc:protoc-gen-grpc-java
-      # Three lines of Spring Boot are tested, each with its own Logback. Move the newest line by hand.
+      # Two lines of Spring Boot are tested, each with its own Logback. Move the newest line by hand.
       - dependency-name: org.springframework.boot:*
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
       - dependency-name: ch.qos.logback:*
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
-      - dependency-name: ch.qos.logback:*
-        versions: ["[1.4,1.5)"]
       # Three adapters keep the line of Netty that their clients bring, and ZooKeeper 3.10 brings none.
       - dependency-name: io.netty:*
         update-types: ["version-update:semver-major", "version-update:semver-minor"]

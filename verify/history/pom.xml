@@ -22,10 +22,16 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Only its verifier is used. That of Lincheck 3 needs an agent in the JVM. -->
+    <!-- Only its verifier is used. -->
     <dependency>
-      <groupId>org.jetbrains.kotlinx</groupId>
-      <artifactId>lincheck-jvm</artifactId>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
+      <version>${lincheck.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck-jvm-agent</artifactId>
       <version>${lincheck.version}</version>
       <optional>true</optional>
     </dependency>

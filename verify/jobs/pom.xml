@@ -16,7 +16,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <logback.version>${spring-boot-3.logback.version}</logback.version>
-    <agroal.version>3.2.1</agroal.version>
+    <agroal.version>3.3</agroal.version>
     <druid.version>1.2.28</druid.version>
     <mybatis.version>3.6.0</mybatis.version>
     <mybatis-spring.version>3.0.6</mybatis-spring.version>

@@ -39,8 +39,8 @@
       <artifactId>mandate-verify-history</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jetbrains.kotlinx</groupId>
-      <artifactId>lincheck-jvm</artifactId>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
       <version>${lincheck.version}</version>
       <optional>true</optional>
     </dependency>

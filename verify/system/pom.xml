@@ -66,8 +66,8 @@
     </dependency>
     <!-- The second checker of histories. -->
     <dependency>
-      <groupId>org.jetbrains.kotlinx</groupId>
-      <artifactId>lincheck-jvm</artifactId>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
       <version>${lincheck.version}</version>
       <optional>true</optional>
     </dependency>

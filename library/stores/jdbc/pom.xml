@@ -111,7 +111,7 @@
     </dependency>
     <dependency>
       <groupId>com.oracle.database.jdbc</groupId>
-      <artifactId>ojdbc11</artifactId>
+      <artifactId>ojdbc17</artifactId>
       <version>${ojdbc.version}</version>
       <scope>test</scope>
     </dependency>

@@ -59,8 +59,8 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jetbrains.kotlinx</groupId>
-      <artifactId>lincheck-jvm</artifactId>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
       <version>${lincheck.version}</version>
       <scope>runtime</scope>
     </dependency>

@@ -22,7 +22,7 @@ public enum Driver {
     MARIADB("MariaDB", "jdbc:mariadb", "org.mariadb.jdbc:mariadb-java-client:4.0.0", "org.mariadb.jdbc.Driver"),
     MONGODB("MongoDB", "mongodb|mongodb\\+srv", "io.mandate:mandate-store-mongodb", "com.mongodb.client.MongoClient"),
     MYSQL("MySQL", "jdbc:mysql|jdbc:mysql\\+srv", "com.mysql:mysql-connector-j:26.10.0", "com.mysql.cj.jdbc.Driver"),
-    ORACLE("Oracle", "jdbc:oracle", "com.oracle.database.jdbc:ojdbc11:23.26.4.0.0", "oracle.jdbc.OracleDriver"),
+    ORACLE("Oracle", "jdbc:oracle", "com.oracle.database.jdbc:ojdbc17:23.26.4.0.0", "oracle.jdbc.OracleDriver"),
     S3("S3", "s3", "io.mandate:mandate-store-s3", "software.amazon.awssdk.services.s3.S3AsyncClient"),
     SPANNER(
             "Spanner",

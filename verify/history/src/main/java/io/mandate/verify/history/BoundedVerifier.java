@@ -4,12 +4,15 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import kotlin.Unit;
 import org.jetbrains.kotlinx.lincheck.execution.ExecutionResult;
 import org.jetbrains.kotlinx.lincheck.execution.ExecutionScenario;
-import org.jetbrains.kotlinx.lincheck.verifier.AbstractLTSVerifier;
-import org.jetbrains.kotlinx.lincheck.verifier.LTS;
-import org.jetbrains.kotlinx.lincheck.verifier.VerifierContext;
-import org.jetbrains.kotlinx.lincheck.verifier.linearizability.LinearizabilityVerifier;
+import org.jetbrains.lincheck.datastructures.verifier.AbstractLTSVerifier;
+import org.jetbrains.lincheck.datastructures.verifier.LTS;
+import org.jetbrains.lincheck.datastructures.verifier.LinearizabilityVerifier;
+import org.jetbrains.lincheck.datastructures.verifier.VerifierContext;
+import org.jetbrains.lincheck.jvm.agent.InstrumentationMode;
+import org.jetbrains.lincheck.jvm.agent.LincheckInstrumentationKt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,12 @@ final class BoundedVerifier extends AbstractLTSVerifier {
     static final class LimitReached extends RuntimeException {}
 
     private record Position(LTS.State state, List<Integer> executed) {}
+
+    // The verifier needs classes that Lincheck's agent adds to the JVM. It needs no instrumentation, so the agent is
+    // removed at once, and does not slow the classes that are loaded later.
+    static {
+        LincheckInstrumentationKt.withLincheckJavaAgent(InstrumentationMode.STRESS, () -> Unit.INSTANCE);
+    }
 
     private final LinearizabilityVerifier lincheck;
     private final Set<Position> entered = new HashSet<>();
