@@ -58,7 +58,6 @@
     <module>cli</module>
     <module>deploy</module>
     <module>verify/compat/formats</module>
-    <module>verify/compat/programs</module>
     <module>verify/docs/report</module>
     <module>verify/history</module>
     <module>verify/simulation</module>
@@ -66,6 +65,7 @@
     <module>verify/system/nemesis</module>
     <module>verify/bank</module>
     <module>verify/jobs</module>
+    <module>verify/programs</module>
     <module>verify/fuzz</module>
     <module>verify/specs</module>
     <module>verify/bench</module>

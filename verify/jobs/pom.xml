@@ -15,26 +15,19 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <logback.version>${spring-boot-3.logback.version}</logback.version>
     <agroal.version>3.3</agroal.version>
+    <logback.version>${spring-boot-4.logback.version}</logback.version>
     <druid.version>1.2.28</druid.version>
     <mybatis.version>3.6.0</mybatis.version>
-    <mybatis-spring.version>3.0.6</mybatis-spring.version>
+    <mybatis-spring.version>4.1.0</mybatis-spring.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot-3.version}</version>
+        <version>${spring-boot-4.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -78,8 +71,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.batch</groupId>
-      <artifactId>spring-batch-core</artifactId>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-batch-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

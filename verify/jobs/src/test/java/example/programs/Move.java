@@ -18,12 +18,12 @@ import javax.sql.DataSource;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.mybatis.spring.SqlSessionTemplate;
-import org.springframework.batch.core.JobParametersBuilder;
 import org.springframework.batch.core.job.builder.JobBuilder;
-import org.springframework.batch.core.launch.JobLauncher;
+import org.springframework.batch.core.job.parameters.JobParametersBuilder;
+import org.springframework.batch.core.launch.JobOperator;
 import org.springframework.batch.core.repository.JobRepository;
 import org.springframework.batch.core.step.builder.StepBuilder;
-import org.springframework.batch.item.database.builder.JdbcCursorItemReaderBuilder;
+import org.springframework.batch.infrastructure.item.database.builder.JdbcCursorItemReaderBuilder;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -266,7 +266,8 @@ enum Move {
         JobRepository repository = app.context.getBean(JobRepository.class);
         // Spring Batch would mix up two applications in one JVM whose steps have the same name and id.
         var step = new StepBuilder("copy-" + UUID.randomUUID(), repository)
-                .<Integer, Integer>chunk(2, app.context.getBean(PlatformTransactionManager.class))
+                .<Integer, Integer>chunk(2)
+                .transactionManager(app.context.getBean(PlatformTransactionManager.class))
                 .reader(new JdbcCursorItemReaderBuilder<Integer>()
                         .name("customers")
                         .dataSource(app.dataSource("dataSource"))
@@ -276,8 +277,8 @@ enum Move {
                 .writer(chunk -> chunk.forEach(id -> app.note(app.jdbc, "batch " + id)))
                 .build();
         return app.context
-                .getBean(JobLauncher.class)
-                .run(
+                .getBean(JobOperator.class)
+                .start(
                         new JobBuilder("nightly", repository).start(step).build(),
                         new JobParametersBuilder()
                                 .addString("run", UUID.randomUUID().toString())
