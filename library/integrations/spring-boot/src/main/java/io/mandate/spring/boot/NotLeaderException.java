@@ -11,7 +11,8 @@ import org.springframework.util.ClassUtils;
 public final class NotLeaderException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    NotLeaderException(Method method, String election) {
+    /** Creates the exception for a call of a method on an instance that does not lead the election. */
+    public NotLeaderException(Method method, String election) {
         super(ClassUtils.getQualifiedMethodName(method) + " runs only on the leader of election " + election
                 + ": call the leader, or try again later");
     }

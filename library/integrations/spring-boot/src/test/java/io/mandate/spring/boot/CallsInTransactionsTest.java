@@ -12,6 +12,8 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

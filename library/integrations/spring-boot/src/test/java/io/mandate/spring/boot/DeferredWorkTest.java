@@ -9,6 +9,7 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.spring.boot.Instances.Journal;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -12,6 +12,7 @@ import io.mandate.election.Term;
 import io.mandate.micrometer.ElectionMetrics;
 import io.mandate.spring.boot.Instances.Journal;
 import io.mandate.spring.boot.autoconfigure.MandateEndpoint;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;

@@ -7,6 +7,7 @@ import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.spring.boot.Instances.Journal;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.testkit.PausableStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -9,6 +9,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.spring.boot.Instances.Journal;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.other.PackagePrivateWork;
 import io.mandate.testkit.Eventually;
 import io.mandate.testkit.PausableStore;

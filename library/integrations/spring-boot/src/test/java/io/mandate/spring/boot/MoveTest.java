@@ -12,6 +12,7 @@ import io.mandate.election.Term;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import java.time.Duration;

@@ -11,6 +11,7 @@ import io.mandate.spring.boot.JobsAsTheyAreTest.Annotated;
 import io.mandate.spring.boot.JobsAsTheyAreTest.Daily;
 import io.mandate.spring.boot.JobsAsTheyAreTest.Database;
 import io.mandate.spring.boot.JobsAsTheyAreTest.Job;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

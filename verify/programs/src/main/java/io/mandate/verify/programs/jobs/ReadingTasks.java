@@ -1,8 +1,8 @@
 package io.mandate.verify.programs.jobs;
 
 import io.mandate.election.job.Pieces;
-import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.GuardedJob;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.verify.programs.Applications;
 import io.mandate.verify.programs.Programs;
 import java.util.concurrent.CompletableFuture;

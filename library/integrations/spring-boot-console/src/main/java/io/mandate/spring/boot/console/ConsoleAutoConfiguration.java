@@ -1,8 +1,8 @@
 package io.mandate.spring.boot.console;
 
 import io.mandate.election.store.LeaseStore;
-import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import java.util.List;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;

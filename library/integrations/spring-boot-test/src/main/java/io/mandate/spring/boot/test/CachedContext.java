@@ -1,8 +1,8 @@
 package io.mandate.spring.boot.test;
 
 import io.mandate.election.ElectionHealth;
-import io.mandate.spring.boot.ApplicationCandidate;
-import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.mandate.spring.boot.test;
 
-import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.internal.methods.KeptMethods;
 import java.util.List;
 import org.springframework.context.ConfigurableApplicationContext;

@@ -45,6 +45,6 @@ final class ObservedJobs implements JobObserver {
         if (found.size() != 1) {
             throw new IllegalArgumentException(found.size() + " jobs have the name '" + name + "': use one of " + jobs);
         }
-        return found.get(0);
+        return found.getFirst();
     }
 }

@@ -1,7 +1,7 @@
 package io.mandate.spring.boot.test;
 
-import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.testkit.PausableStore;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;

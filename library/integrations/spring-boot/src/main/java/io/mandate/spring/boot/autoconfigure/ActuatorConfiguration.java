@@ -1,7 +1,7 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.store.LeaseStore;
-import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

@@ -8,8 +8,8 @@ import io.mandate.election.ScheduleHealth;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RefusedRequestException;
-import io.mandate.spring.boot.ApplicationCandidate;
-import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -183,7 +183,7 @@ public final class MandateEndpoint {
             throw invalid("job '" + job + "' has " + slots.size() + " slots that are unfinished or have lost pieces"
                     + (slots.isEmpty() ? "" : ": add \"slot\" with one of " + slots));
         }
-        return slots.get(0);
+        return slots.getFirst();
     }
 
     private static Instant parse(String slot) {

@@ -1,8 +1,8 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.spi.StoredElections;
-import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.internal.sessions.Escapes;
 import java.lang.reflect.Method;
 import java.util.NavigableSet;

@@ -4,7 +4,7 @@ import io.mandate.election.ElectionBuilder;
 import io.mandate.election.MoveFollower;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;

@@ -3,7 +3,7 @@ package io.mandate.spring.boot.autoconfigure;
 import io.mandate.election.ElectionHealth;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.spi.retry.LogText;
-import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;

@@ -74,18 +74,21 @@ public final class AsyncCalls {
      * {@link SessionGuard}.
      */
     static void decorateIfKnown(Object executor) {
-        if (executor instanceof ThreadPoolTaskExecutor
-                || (executor instanceof SimpleAsyncTaskExecutor && !(executor instanceof TaskScheduler))) {
-            decorate(executor);
-        } else if (executor instanceof ConcurrentTaskExecutor) {
-            Optional.ofNullable(new DirectFieldAccessor(executor).getPropertyValue("adaptedExecutor"))
-                    .ifPresent(AsyncCalls::decorateIfKnown);
-        } else if (executor instanceof TaskExecutorAdapter) {
-            TaskSubmission submission = TaskSubmission.undelayed(Duration.ZERO);
-            addDecorator(executor, (given, task) -> inQueue(task, work -> SessionGuard.handOver(work, submission)));
-        } else if (isFollowedScheduler(executor.getClass())) {
-            Duration awaitedFor = awaitedFor(executor);
-            addDecorator(executor, (given, task) -> inScheduler(given, task, awaitedFor));
+        switch (executor) {
+            case ThreadPoolTaskExecutor _ -> decorate(executor);
+            case SimpleAsyncTaskExecutor _ when !(executor instanceof TaskScheduler) -> decorate(executor);
+            case ConcurrentTaskExecutor _ ->
+                Optional.ofNullable(new DirectFieldAccessor(executor).getPropertyValue("adaptedExecutor"))
+                        .ifPresent(AsyncCalls::decorateIfKnown);
+            case TaskExecutorAdapter _ -> {
+                TaskSubmission submission = TaskSubmission.undelayed(Duration.ZERO);
+                addDecorator(executor, (given, task) -> inQueue(task, work -> SessionGuard.handOver(work, submission)));
+            }
+            case TaskScheduler _ when isFollowedScheduler(executor.getClass()) -> {
+                Duration awaitedFor = awaitedFor(executor);
+                addDecorator(executor, (given, task) -> inScheduler(given, task, awaitedFor));
+            }
+            default -> {}
         }
     }
 

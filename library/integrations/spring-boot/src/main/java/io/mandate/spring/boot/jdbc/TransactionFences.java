@@ -137,7 +137,7 @@ final class TransactionFences implements TransactionSynchronization {
             Fence ended = fences.stream()
                     .filter(each -> each.term.remaining().isZero())
                     .findFirst()
-                    .orElse(fences.get(0));
+                    .orElse(fences.getFirst());
             LostSessions.suspect(ended.transaction::sessionLost);
         }
     }

@@ -7,8 +7,8 @@ import static io.mandate.testkit.Eventually.holdsWithin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.store.LeaseStore;
-import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.kept.GeneratedApplication.Job;
 import io.mandate.spring.boot.kept.GeneratedApplication.Scheduler;
 import io.mandate.testkit.InMemoryStore;

@@ -61,7 +61,7 @@ public record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions>
         }
         long endNanos = System.nanoTime() + timeout.toNanos();
         CompletableFuture<Void> left = new CompletableFuture<>();
-        CompletableFuture<Void> earlierCalls = open.get(0).queue(key, left);
+        CompletableFuture<Void> earlierCalls = open.getFirst().queue(key, left);
         Function<Void, CompletableFuture<Admission>> admit = done -> again(key)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> acquire.apply(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()))));

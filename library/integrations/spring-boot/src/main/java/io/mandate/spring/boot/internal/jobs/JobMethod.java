@@ -198,12 +198,12 @@ public final class JobMethod implements RunWork {
         Object result = suspends
                 ? Coroutines.runBlocking(current, continuation -> invoke(run, SuspendingRuns.withMdc(continuation)))
                 : invoke(run, run);
-        if (result instanceof CompletionStage<?> stage) {
-            JobResults.await(stage.toCompletableFuture());
-        } else if (result instanceof Future<?> future) {
-            JobResults.await(future);
-        } else if (result != null && Calls.isReactive(result.getClass())) {
-            JobResults.await(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(result, observation)));
+        switch (result) {
+            case CompletionStage<?> stage -> JobResults.await(stage.toCompletableFuture());
+            case Future<?> future -> JobResults.await(future);
+            case Object stream when Calls.isReactive(stream.getClass()) ->
+                JobResults.await(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(stream, observation)));
+            case null, default -> {}
         }
     }
 

@@ -72,7 +72,7 @@ public final class RenamedJobs {
         if (former.isEmpty()) {
             return;
         }
-        String name = former.size() == 1 ? former.get(0) : "FORMER";
+        String name = former.size() == 1 ? former.getFirst() : "FORMER";
         LOG.warn(
                 "job-may-be-renamed election={} job={} former-election={} former={} consequence=\"{}\" remedy=\"{}\"",
                 LogText.word(election),

@@ -83,8 +83,8 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
         if (beans instanceof BeanDefinitionRegistry registry && springs.size() == 1 && KeptMethods.areUsed(beans)) {
             RootBeanDefinition definition = new RootBeanDefinition(KeptProcessor.class);
             definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
-            registry.removeBeanDefinition(springs.get(0));
-            registry.registerBeanDefinition(springs.get(0), definition);
+            registry.removeBeanDefinition(springs.getFirst());
+            registry.registerBeanDefinition(springs.getFirst(), definition);
         }
     }
 

@@ -1,6 +1,12 @@
-package io.mandate.spring.boot;
+package io.mandate.spring.boot.internal.candidates;
 
 import io.mandate.election.store.LeaseStore;
+import io.mandate.spring.boot.LeaderOnly;
+import io.mandate.spring.boot.LeaderScheduled;
+import io.mandate.spring.boot.LeadershipGainedEvent;
+import io.mandate.spring.boot.LeadershipLostEvent;
+import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.WithLock;
 import io.mandate.spring.boot.internal.JobObserver;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
 import io.mandate.spring.boot.internal.annotations.Interception;

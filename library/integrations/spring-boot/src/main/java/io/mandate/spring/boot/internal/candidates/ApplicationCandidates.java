@@ -1,7 +1,10 @@
-package io.mandate.spring.boot;
+package io.mandate.spring.boot.internal.candidates;
 
 import io.mandate.election.Election;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.spring.boot.Elections;
+import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.WithLock;
 import io.mandate.spring.boot.internal.jobs.LeaderJob;
 import io.mandate.spring.boot.internal.jobs.PartitionedJobs;
 import io.mandate.spring.boot.internal.jobs.RenamedJobs;
@@ -28,8 +31,6 @@ import org.springframework.context.event.ContextStartedEvent;
  * <p>The candidates start in the last phase of Spring's lifecycle. At shutdown they therefore hand over first, before
  * the web server, message listeners and connection pools stop. If a stopped context is started again, they campaign
  * again. This class is thread-safe.
- *
- * @apiNote For applications.
  */
 public final class ApplicationCandidates implements SmartLifecycle, ApplicationListener<ContextStartedEvent> {
     private final Elections elections;
@@ -47,17 +48,12 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
     private volatile @Nullable CompletableFuture<Boolean> running;
 
     /**
-     * Creates the bean. The auto-configuration calls this constructor; applications inject the bean.
+     * Creates the bean.
      *
      * @param defaultElection the name of the default election, or an empty string if there is none
      * @param stopTimeout how long {@link #stop()} waits for work that ignores interruption
+     * @param enabled if false, the candidates never campaign
      */
-    public ApplicationCandidates(
-            Elections elections, String defaultElection, Duration stopTimeout, ApplicationEventPublisher events) {
-        this(elections, defaultElection, stopTimeout, events, true);
-    }
-
-    /** Creates the bean like the other constructor. If {@code enabled} is false, the candidates never campaign. */
     public ApplicationCandidates(
             Elections elections,
             String defaultElection,

@@ -1,5 +1,10 @@
-package io.mandate.spring.boot;
+package io.mandate.spring.boot.internal.candidates;
 
+import io.mandate.spring.boot.Elections;
+import io.mandate.spring.boot.LeaderOnly;
+import io.mandate.spring.boot.LeaderScheduled;
+import io.mandate.spring.boot.LeaderTasks;
+import io.mandate.spring.boot.WithLock;
 import io.mandate.spring.boot.internal.JobObserver;
 import io.mandate.spring.boot.internal.JobSettings;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
@@ -32,8 +37,6 @@ import org.springframework.core.type.AnnotationMetadata;
 /**
  * Registers the beans that process {@link LeaderOnly}, {@link LeaderScheduled} and {@link WithLock}. The
  * auto-configuration imports this class, so applications do not need to.
- *
- * @apiNote For integrations.
  */
 @Configuration(proxyBeanMethods = false)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -87,7 +90,7 @@ public class LeaderAnnotationsConfiguration {
 
     @Bean
     LeaderTasks mandateLeaderTasks(KeptJobs jobs, JobDefaults defaults, ConfigurableListableBeanFactory beans) {
-        return new LeaderTasks(jobs, defaults, candidatesOf(beans));
+        return new GuardedTasks(jobs, defaults, candidatesOf(beans));
     }
 
     /** The candidates are looked up late, because Spring would stop the beans that depend on them before them. */

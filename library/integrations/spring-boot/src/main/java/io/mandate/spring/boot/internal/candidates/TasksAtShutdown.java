@@ -1,4 +1,4 @@
-package io.mandate.spring.boot;
+package io.mandate.spring.boot.internal.candidates;
 
 import io.mandate.election.Election;
 import io.mandate.election.spi.ElectionShutdown;

@@ -1,8 +1,11 @@
-package io.mandate.spring.boot;
+package io.mandate.spring.boot.internal.candidates;
 
 import io.mandate.election.Term;
 import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.spring.boot.LeaderOnly;
+import io.mandate.spring.boot.LeadershipLostEvent;
+import io.mandate.spring.boot.NotLeaderException;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
 import io.mandate.spring.boot.internal.calls.Admission;
 import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;

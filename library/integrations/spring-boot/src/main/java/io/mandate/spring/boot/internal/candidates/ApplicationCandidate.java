@@ -1,4 +1,4 @@
-package io.mandate.spring.boot;
+package io.mandate.spring.boot.internal.candidates;
 
 import io.mandate.election.Election;
 import io.mandate.election.LeaderSchedule;
@@ -6,6 +6,11 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.retry.LogText;
+import io.mandate.spring.boot.Elections;
+import io.mandate.spring.boot.LeaderOnly;
+import io.mandate.spring.boot.LeadershipGainedEvent;
+import io.mandate.spring.boot.LeadershipLostEvent;
+import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.annotations.LeaderWork;
 import io.mandate.spring.boot.internal.calls.Admission;
 import io.mandate.spring.boot.internal.calls.Calls;
@@ -41,8 +46,6 @@ import org.springframework.context.SmartLifecycle;
  * <p>When a term begins, the candidate admits calls of {@link LeaderOnly} methods, starts the leader-only beans, and
  * publishes a {@link LeadershipGainedEvent}. Before it hands over, it stops the beans, waits for running calls and
  * jobs, and publishes a {@link LeadershipLostEvent}. This class is thread-safe.
- *
- * @apiNote For applications.
  */
 public final class ApplicationCandidate {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationCandidate.class);
@@ -83,7 +86,7 @@ public final class ApplicationCandidate {
     }
 
     /**
-     * Returns the underlying election, with which you can read the leader and the history, or resign. The result is
+     * Returns the underlying election. The result is
      * empty until the application has started, and if {@code mandate.enabled} is false.
      */
     public Optional<Election> election() {
