@@ -20,16 +20,17 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         STREAM
     }
 
-    private static final ThreadLocal<@Nullable RunThread> CURRENT = new ThreadLocal<>();
-    private static final ThreadLocal<@Nullable Boolean> UNWATCHED = new ThreadLocal<>();
+    private static final ScopedValue<RunThread> CURRENT = ScopedValue.newInstance();
+    private static final ScopedValue<Boolean> UNWATCHED = ScopedValue.newInstance();
 
     /** Returns this thread's part in a run; null if it works for no run, or is within {@link #unwatched}. */
     static @Nullable RunThread current() {
-        RunThread known = CURRENT.get();
-        if (known == null && RunPool.ownerOfThisThread() instanceof RunFence fence) {
-            known = new RunThread(fence, Role.STREAM, null);
+        if (UNWATCHED.isBound()) {
+            return null;
+        } else if (CURRENT.isBound()) {
+            return CURRENT.get();
         }
-        return known == null || UNWATCHED.get() != null ? null : known;
+        return RunPool.ownerOfThisThread() instanceof RunFence fence ? new RunThread(fence, Role.STREAM, null) : null;
     }
 
     /** Returns the run whose own thread this is; null on any other thread, and within {@link #unwatched}. */
@@ -40,7 +41,7 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
 
     static <T extends @Nullable Object> T asOwnThread(RunFence fence, Callable<T> work) throws Exception {
         RunPool.setOwner(fence);
-        return with(CURRENT, new RunThread(fence, Role.OWN, null), work);
+        return ScopedValue.where(CURRENT, new RunThread(fence, Role.OWN, null)).call(work::call);
     }
 
     /**
@@ -48,18 +49,7 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
      * connections, and for the connections that a watched connection wraps.
      */
     static <T extends @Nullable Object> T unwatched(Callable<T> call) throws Exception {
-        return with(UNWATCHED, true, call);
-    }
-
-    private static <V, T extends @Nullable Object> T with(ThreadLocal<@Nullable V> local, V value, Callable<T> call)
-            throws Exception {
-        V before = local.get();
-        local.set(value);
-        try {
-            return call.call();
-        } finally {
-            local.set(before);
-        }
+        return ScopedValue.where(UNWATCHED, true).call(call::call);
     }
 
     /**
@@ -79,7 +69,9 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         }
         RunThread taker = giver.role == Role.TASK ? giver : new RunThread(giver.fence, Role.TASK, unit);
         // A saturated executor may run the task on the run's own thread, which then keeps its role.
-        return () -> ownRun() != null ? task.call() : with(CURRENT, taker, task);
+        return () -> ownRun() != null
+                ? task.call()
+                : ScopedValue.where(CURRENT, taker).call(task::call);
     }
 
     private boolean isDeclared() {
