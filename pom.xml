@@ -123,7 +123,7 @@
     <kafka.version>4.4.0</kafka.version>
     <!-- Of 7.13.0, shedlock-spring does not resolve. -->
     <shedlock.version>7.12.0</shedlock.version>
-    <!-- The Spring modules are compiled with the older line and tested with both, each with the Logback it brings. -->
+    <!-- The Spring modules are compiled with the oldest line, and most tests run on the latest. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-3.logback.version>1.5.34</spring-boot-3.logback.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>

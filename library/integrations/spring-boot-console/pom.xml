@@ -92,18 +92,6 @@
             </manifestEntries>
           </archive>
         </configuration>
-        <executions>
-          <execution>
-            <id>tests-for-oldest-boot</id>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-            <configuration>
-              <!-- Maven resolves it even in a build that compiles no tests. -->
-              <skip>false</skip>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -126,7 +114,7 @@
           <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-actuator</artifactId>
-            <version>[3.0.0,${spring-boot-3.version}]</version>
+            <version>[3.5.0,${spring-boot-3.version}]</version>
           </dependency>
         </dependencies>
       </dependencyManagement>

@@ -11,10 +11,12 @@
   </parent>
   <artifactId>mandate-spring-boot-starter</artifactId>
   <name>Mandate :: Spring Boot</name>
-  <description>Elections, leader-only beans and jobs, locks and guards for Spring Boot 3 and 4.</description>
+  <description>Elections, leader-only beans and jobs, locks and guards for Spring Boot 3.5 and 4.</description>
 
   <properties>
     <logback.version>${spring-boot-3.logback.version}</logback.version>
+    <!-- Tests with a tag run in verify/compat/spring-boot-4. The profile "servers" repeats them here, on Boot 3. -->
+    <integrationExcludedGroups>any()</integrationExcludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -57,11 +59,6 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Spring itself brings it only since Boot 3.2. -->
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-observation</artifactId>
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
@@ -357,15 +354,34 @@
           <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter</artifactId>
-            <version>[3.0.0,${spring-boot-3.version}]</version>
-          </dependency>
-          <dependency>
-            <groupId>io.micrometer</groupId>
-            <artifactId>micrometer-observation</artifactId>
-            <version>[1.10.0,1.16)</version>
+            <version>[3.5.0,${spring-boot-3.version}]</version>
           </dependency>
         </dependencies>
       </dependencyManagement>
+    </profile>
+    <profile>
+      <id>servers</id>
+      <properties>
+        <integrationGroups>integration | slow</integrationGroups>
+        <integrationExcludedGroups>servers | long</integrationExcludedGroups>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <!-- These test Mandate's own rules, and use nothing of Spring that the others lack. -->
+              <excludes>
+                <exclude>**/ChangedJobsTest.java</exclude>
+                <exclude>**/EnforcedTablesTest.java</exclude>
+                <exclude>**/JobsAndTheirPoolTest.java</exclude>
+                <exclude>**/MoveTest.java</exclude>
+                <exclude>**/PartitionedJobsTest.java</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

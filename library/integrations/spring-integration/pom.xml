@@ -15,6 +15,8 @@
 
   <properties>
     <logback.version>${spring-boot-3.logback.version}</logback.version>
+    <!-- Tests with a tag run in verify/compat/spring-boot-4. The profile "servers" repeats them here, on Boot 3. -->
+    <integrationExcludedGroups>any()</integrationExcludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -85,4 +87,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>servers</id>
+      <properties>
+        <integrationGroups>integration | slow</integrationGroups>
+        <integrationExcludedGroups>servers | long</integrationExcludedGroups>
+      </properties>
+    </profile>
+  </profiles>
 </project>

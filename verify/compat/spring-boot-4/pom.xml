@@ -11,7 +11,7 @@
   </parent>
   <artifactId>mandate-spring-boot-4-tests</artifactId>
   <name>Mandate :: Spring Boot :: 4</name>
-  <description>Runs the tests of the Spring modules once more, on Spring Boot 4. Not published.</description>
+  <description>Runs the tests of the Spring modules on the latest Spring Boot. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -228,37 +228,9 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The other tests of the tier "integration" run on Boot 4 with -Pservers. -->
-          <includes>
-            <include>**/AutoConfigurationTest.java</include>
-          </includes>
           <dependenciesToScan>io.mandate:*:test-jar</dependenciesToScan>
         </configuration>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>servers</id>
-      <properties>
-        <integrationGroups>integration | slow | servers</integrationGroups>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <includes>
-                <include>**/*Test.java</include>
-              </includes>
-              <excludes>
-                <exclude>**/AutoConfigurationTest.java</exclude>
-              </excludes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -97,9 +97,8 @@ final class Structure {
     }
 
     /**
-     * The package, except for the API of elections. That is one package, so that users import one,
-     * and has two parts: the types that the library below it takes and returns, and the classes that create what is
-     * below.
+     * The package, except for the API of elections. That is one package, so that users import one, and has two parts:
+     * the types that the library below it takes and returns, and the classes that create what is below.
      */
     private static String part(JavaClass type) {
         String name = packageName(type);

@@ -1,6 +1,5 @@
 package io.mandate.verify.programs;
 
-
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -24,7 +23,8 @@ import java.util.stream.Stream;
  */
 record Program(String name, List<String> lines) {
     private static final String SETTING = "with ";
-    private static final Pattern JARS_OF_JPA = Pattern.compile("hibernate-|spring-boot-jpa-|spring-orm-|persistence-api-");
+    private static final Pattern JARS_OF_JPA =
+            Pattern.compile("hibernate-|spring-boot-jpa-|spring-orm-|persistence-api-");
 
     /** A program takes seconds. This limit only ends one that hangs. */
     private static final long MINUTES_MAX = 3;
@@ -63,8 +63,10 @@ record Program(String name, List<String> lines) {
 
     /** A program without JPA lacks its jars, so that Spring Boot does not start Hibernate. */
     private String classPath() throws IOException {
-        Stream<String> jars = Stream.of(Files.readString(Path.of("target/class-path")).strip().split(File.pathSeparator, -1))
-                .filter(jar -> setting("JPA").isPresent() || !JARS_OF_JPA.matcher(new File(jar).getName()).find());
+        Stream<String> jars = Stream.of(
+                        Files.readString(Path.of("target/class-path")).strip().split(File.pathSeparator, -1))
+                .filter(jar -> setting("JPA").isPresent()
+                        || !JARS_OF_JPA.matcher(new File(jar).getName()).find());
         return Stream.concat(Stream.of("target/classes"), jars).collect(Collectors.joining(File.pathSeparator));
     }
 
@@ -100,8 +102,7 @@ record Program(String name, List<String> lines) {
     }
 
     /** Runs the program as a process, and returns its output, followed by a line with its exit status. */
-    List<String> run(String url, Path log)
-            throws IOException, InterruptedException {
+    List<String> run(String url, Path log) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Process process = new ProcessBuilder(
                         java,

@@ -1,6 +1,5 @@
 package io.mandate.spring.boot;
 
-
 /**
  * A bean that does for a task of a {@code SchedulingConfigurer} what {@link LeaderOnly#guarded} does for a
  * {@code @Scheduled} method:

@@ -69,7 +69,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * E14 for entities. Each test is a request with open-in-view, in which plain SQL stands for the lock's last holder, so
- * every fence refreshes. This class also runs with the Hibernate of the oldest and of the newest Spring Boot.
+ * every fence refreshes.
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -84,7 +84,8 @@ public final class AsyncCalls {
                 TaskSubmission submission = TaskSubmission.undelayed(Duration.ZERO);
                 addDecorator(executor, (given, task) -> inQueue(task, work -> SessionGuard.handOver(work, submission)));
             }
-            case TaskScheduler _ when isFollowedScheduler(executor.getClass()) -> {
+            case TaskScheduler _
+            when isFollowedScheduler(executor.getClass()) -> {
                 Duration awaitedFor = awaitedFor(executor);
                 addDecorator(executor, (given, task) -> inScheduler(given, task, awaitedFor));
             }

@@ -86,8 +86,8 @@ public final class ApplicationCandidate {
     }
 
     /**
-     * Returns the underlying election. The result is
-     * empty until the application has started, and if {@code mandate.enabled} is false.
+     * Returns the underlying election. The result is empty until the application has started, and if
+     * {@code mandate.enabled} is false.
      */
     public Optional<Election> election() {
         return Optional.ofNullable(election);

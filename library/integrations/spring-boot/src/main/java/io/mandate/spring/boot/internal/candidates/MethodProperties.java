@@ -1,7 +1,6 @@
 package io.mandate.spring.boot.internal.candidates;
 
 import io.mandate.spring.boot.LeaderOnly;
-import io.mandate.spring.boot.NotLeaderException;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 

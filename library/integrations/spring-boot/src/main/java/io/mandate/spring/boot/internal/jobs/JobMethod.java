@@ -201,7 +201,8 @@ public final class JobMethod implements RunWork {
         switch (result) {
             case CompletionStage<?> stage -> JobResults.await(stage.toCompletableFuture());
             case Future<?> future -> JobResults.await(future);
-            case Object stream when Calls.isReactive(stream.getClass()) ->
+            case Object stream
+            when Calls.isReactive(stream.getClass()) ->
                 JobResults.await(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(stream, observation)));
             case null, default -> {}
         }
