@@ -26,7 +26,6 @@ import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.index.Version;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
-import io.mandate.keyspace.state.AnswerForecast;
 import io.mandate.keyspace.state.Applier;
 import io.mandate.keyspace.state.ReadSize;
 import io.mandate.keyspace.state.State;
@@ -95,14 +94,6 @@ public final class Keyspace {
     /** Applies a request whose answer is known to be small. Writer only. */
     public Applied apply(long index, long term, Request request) {
         return apply(index, term, request, AnswerRules.UNLIMITED);
-    }
-
-    /**
-     * Whether the {@linkplain AnswerSize answer} to a request would be above {@code bytesMax} if it were applied now,
-     * as far as can be told without applying it. False for a request that has been applied. Writer only.
-     */
-    public boolean answerWouldExceed(Request request, long bytesMax) {
-        return AnswerForecast.exceeds(state, request, bytesMax);
     }
 
     /**

@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  * the history from the compacted revision on, including deletes. The keys of each lease follow from them.
  *
  * <p>Version 2 adds the two clocks, the end of a lease, the origin of a restore and the alarm DIVERGED. A state without
- * any of them is written as version 1, which members of peer protocol 2 read.
+ * any of them is written as version 1.
  */
 final class SnapshotFormat {
     static final byte[] MAGIC = "MNDTSNAP".getBytes(StandardCharsets.US_ASCII);

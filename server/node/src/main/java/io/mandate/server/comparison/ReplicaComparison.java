@@ -14,7 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -94,7 +94,7 @@ final class ReplicaComparison implements StateMachineListener {
      */
     private volatile boolean started;
 
-    private final Map<Long, Open> open = new LinkedHashMap<>();
+    private final SequencedMap<Long, Open> open = new LinkedHashMap<>();
     private final Set<Command> toPropose = new LinkedHashSet<>();
     private boolean ownIsDue = true;
     private long ticksSinceLast;
@@ -128,7 +128,7 @@ final class ReplicaComparison implements StateMachineListener {
         ticksSinceLast++;
         boolean isDue = ownIsDue
                 || (ticksSinceLast >= INTERVAL_TICKS && replica.status().isLeader());
-        if (isDue && replica.voters().size() > 1 && replica.mayProposeFormat2()) {
+        if (isDue && replica.voters().size() > 1) {
             begin();
         }
         for (Open comparison : open.values()) {
@@ -176,7 +176,7 @@ final class ReplicaComparison implements StateMachineListener {
         ticksSinceLast = 0;
         open.put(id, comparison);
         if (open.size() > COMPARISONS_MAX) {
-            long oldest = open.keySet().iterator().next();
+            long oldest = open.firstEntry().getKey();
             open.remove(oldest);
             toPropose.removeIf(command -> command instanceof Comparison step && step.id() == oldest);
         }

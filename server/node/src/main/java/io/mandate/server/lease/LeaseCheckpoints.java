@@ -88,9 +88,7 @@ final class LeaseCheckpoints {
      * unknown, so that all unsettled leases belong to one command.
      */
     private List<LeaseCheckpoint.End> idleEnds() {
-        Keyspace keyspace = context.replica.keyspace();
-        boolean isReadByAll = keyspace.leaseClockNanos() > 0 || context.replica.mayProposeFormat2();
-        return isReadByAll && context.unsettled.isEmpty() && !keyspace.isRestoring()
+        return context.unsettled.isEmpty() && !context.replica.keyspace().isRestoring()
                 ? context.clock.takeIdle(context.nowNanos, offsetNanos, LEASES_MAX)
                 : List.of();
     }

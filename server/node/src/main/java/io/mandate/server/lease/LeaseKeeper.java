@@ -114,14 +114,12 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
 
     /**
      * As {@link #renew}, and binds the lease to a connection. It is not bound if it was already renewed on a later
-     * connection, or if some member is not known to support bindings.
+     * connection.
      *
      * @param connection the holder's number for the connection, from 1
      */
     public CompletableFuture<LeaseTime> renewOn(long leaseId, long connection) {
-        return context.replica.mayBindLeases()
-                ? submit(new LeaseItem(leaseId, connection, 0), LeaderCall.BOUND_LEASES)
-                : renew(leaseId);
+        return submit(new LeaseItem(leaseId, connection, 0), LeaderCall.BOUND_LEASES);
     }
 
     /**
@@ -132,9 +130,7 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
      * @return as {@link #timeToLive}
      */
     public CompletableFuture<LeaseTime> disconnected(long leaseId, long connection, long graceMillis) {
-        return context.replica.mayBindLeases()
-                ? submit(new LeaseItem(leaseId, connection, graceMillis), LeaderCall.BOUND_LEASES)
-                : timeToLive(leaseId);
+        return submit(new LeaseItem(leaseId, connection, graceMillis), LeaderCall.BOUND_LEASES);
     }
 
     /** The number of renewals that this node has granted as the leader. */

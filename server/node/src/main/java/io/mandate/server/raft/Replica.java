@@ -96,19 +96,6 @@ public interface Replica {
         return status().clusterId();
     }
 
-    /**
-     * Whether all members are known to read format 2 of {@code RequestBatch}, so that commands which need this format
-     * may be proposed.
-     */
-    default boolean mayProposeFormat2() {
-        return true;
-    }
-
-    /** Whether all members are known to handle {@link LeaderCall#BOUND_LEASES}, which came with batch format 2. */
-    default boolean mayBindLeases() {
-        return mayProposeFormat2();
-    }
-
     /** The memory of the node, which all its groups share. */
     default MemoryBudget memory() {
         return MemoryBudget.ofThisJvm();
@@ -159,10 +146,7 @@ public interface Replica {
     enum LeaderCall {
         RENEW_LEASES(1),
         LEASE_TIME_TO_LIVE(2),
-        /**
-         * Renews leases and binds them to their holders' connections, or reports that such a connection has closed. It
-         * needs peer protocol 3.
-         */
+        /** Renews leases and binds them to their holders' connections, or reports that such a connection has closed. */
         BOUND_LEASES(3);
 
         private final int code;

@@ -28,7 +28,6 @@ class ReplicaComparisonTest {
     private final List<Command> log = new ArrayList<>();
     private final List<Long> stopped = new ArrayList<>();
     private final List<Member> members = Stream.of(1, 2, 3).map(Member::new).toList();
-    private boolean allAreUpgraded = true;
     private int proposalsToFail;
 
     private final class Member implements Replica {
@@ -62,11 +61,6 @@ class ReplicaComparisonTest {
         @Override
         public List<Long> voters() {
             return List.of(1L, 2L, 3L);
-        }
-
-        @Override
-        public boolean mayProposeFormat2() {
-            return allAreUpgraded;
         }
 
         @Override
@@ -216,16 +210,5 @@ class ReplicaComparisonTest {
         runTasks();
         tick(1);
         assertThat(stopped).containsExactly(2L);
-    }
-
-    @Test
-    void theFirstComparisonWaitsUntilAllMembersAreUpgraded() {
-        allAreUpgraded = false;
-        start(3);
-        tick(2 * ReplicaComparison.INTERVAL_TICKS);
-        assertThat(log).isEmpty();
-        allAreUpgraded = true;
-        tick(1);
-        assertThat(log).isNotEmpty();
     }
 }

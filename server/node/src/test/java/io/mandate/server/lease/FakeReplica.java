@@ -41,7 +41,6 @@ final class FakeReplica implements Replica {
     private final List<StateMachineListener> listeners = new ArrayList<>();
     private final Map<LeaderCall, LeaderCallHandler> handlers = new EnumMap<>(LeaderCall.class);
     long term = 1;
-    boolean allAreUpgraded = true;
 
     void gainLeadership(long newTerm) {
         term = newTerm;
@@ -129,11 +128,6 @@ final class FakeReplica implements Replica {
     @Override
     public void addListener(StateMachineListener listener) {
         listeners.add(listener);
-    }
-
-    @Override
-    public boolean mayProposeFormat2() {
-        return allAreUpgraded;
     }
 
     @Override

@@ -152,13 +152,10 @@ class LeaseCheckpointsTest {
     }
 
     @Test
-    void nothingIsWrittenForShortLeasesOrBesideAnOlderRelease() {
+    void nothingIsWrittenForShortLeases() {
         group.grant(1, LeaseClock.CHECKPOINTED_TTL_MILLIS_MIN - 1);
         group.elapse(3_000);
-        group.replica.allAreUpgraded = false;
-        group.grant(2, 60_000);
-        group.elapse(1_500);
-        assertThat(group.replica.keyspace.appliedIndex()).isEqualTo(2);
+        assertThat(group.replica.keyspace.appliedIndex()).isEqualTo(1);
     }
 
     @Test

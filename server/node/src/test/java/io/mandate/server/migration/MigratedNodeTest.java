@@ -260,8 +260,8 @@ class MigratedNodeTest {
                     options("empty", 1).listenPeerUrl(own).initialCluster(urls).build();
             assertThatThrownBy(() -> Node.start(empty).close())
                     .isInstanceOf(IdentityException.class)
-                    .hasMessageContaining("runs release 0.0.1");
-            assertThat(reply.get()).asString().contains("runs release 0.0.1", "stop all nodes");
+                    .hasMessageContaining("speaks peer protocol 2 or an older one");
+            assertThat(reply.get()).asString().contains("speaks peer protocol 2 or an older one", "stop all nodes");
             assertThat(Fixtures.contents(directory.resolve("empty"))).containsOnlyKeys("lock");
         }
     }

@@ -59,12 +59,10 @@ class DataDirectoryTest {
                 assertThat(NodeContent.members(root)).as(name).isEqualTo(release.lines("node/members.txt"));
             }
             String hello = release.lines("node/hello.txt").get(0);
-            // For the second release, the header has a higher version, and a checksum follows what that one reads.
+            // The cluster, the member, its disk and its URL are the same. The versions and the checksum are today's.
+            String identity = hello.substring(32, hello.length() - (release == Release.SECOND ? 0 : 8));
             assertThat(cluster.helloOf("a"))
-                    .matches(
-                            release == Release.SECOND
-                                    ? "01010000000000000003" + hello.substring(20) + "[0-9a-f]{8}"
-                                    : hello);
+                    .matches("01010000000000000003" + "4d4e44540003" + identity + "[0-9a-f]{8}");
             assertGoesOn(cluster.client("d"));
             assertThatThrownBy(() -> cluster.client("a").as("root").inGroup(2).put("new", "", 0))
                     .hasMessageContaining("space exceeded");

@@ -37,7 +37,7 @@ final class PeerForms {
     private static final String DECODER = "server.raft.transport.FrameDecoder";
     private static final String FRAME = "server.raft.transport.Frame";
     private static final Hidden NEW_DECODER = Hidden.constructor(DECODER, 0);
-    private static final Hidden HANDSHAKE_DONE = Hidden.method(DECODER, "handshakeDone", 1);
+    private static final Hidden HANDSHAKE_DONE = Hidden.method(DECODER, "handshakeDone", 0);
     private static final Hidden READ_HELLO = Hidden.method("server.raft.transport.PeerHello", "read", 3);
     private static final Hidden READ_LEASES = Hidden.method("server.lease.LeaseTimesCodec", "decodeRequest", 3);
     private static final Hidden READ_LEASE_TIMES = Hidden.method("server.lease.LeaseTimesCodec", "decodeResponse", 2);
@@ -54,7 +54,7 @@ final class PeerForms {
 
     static List<Form> all() throws Exception {
         PeerHello hello = new PeerHello(PeerVersions.SUPPORTED, 1, 2, 1, ClusterMember.FIRST_DISK, URL);
-        Hidden writeHello = Hidden.method(FRAME, "hello", 4);
+        Hidden writeHello = Hidden.method(FRAME, "hello", 3);
         ByteBuf call = (ByteBuf) Hidden.method(FRAME, "call", 5).call(ByteBufAllocator.DEFAULT, 1, 2L, 0, new byte[9]);
         String checksums = "server.raft.transport.FrameChecksums";
         return List.of(
@@ -62,9 +62,7 @@ final class PeerForms {
                         "a first frame",
                         DecoderException.class,
                         PeerForms::readFirstFrame,
-                        List.of(
-                                bytes(writeHello.call(ByteBufAllocator.DEFAULT, (byte) 1, hello, true)),
-                                bytes(writeHello.call(ByteBufAllocator.DEFAULT, (byte) 1, hello, false)))),
+                        List.of(bytes(writeHello.call(ByteBufAllocator.DEFAULT, (byte) 1, hello)))),
                 new Form(
                         "later frames",
                         DecoderException.class,
@@ -111,7 +109,7 @@ final class PeerForms {
     private static List<ByteBuf> frames(byte[] input, boolean afterHandshake) throws Exception {
         Object decoder = NEW_DECODER.call();
         if (afterHandshake) {
-            HANDSHAKE_DONE.on(decoder, true);
+            HANDSHAKE_DONE.on(decoder);
         }
         EmbeddedChannel connection = new EmbeddedChannel((ChannelHandler) decoder);
         try {
@@ -146,13 +144,13 @@ final class PeerForms {
     private static void readMessages(byte[] input) {
         ByteBuf frame = Unpooled.wrappedBuffer(input);
         while (frame.readableBytes() >= Short.BYTES) {
-            MessageCodec.read(1, 2, frame.skipBytes(Short.BYTES), PeerVersions.SUPPORTED);
+            MessageCodec.read(1, 2, frame.skipBytes(Short.BYTES));
         }
     }
 
     private static void readEntry(byte[] input) {
-        if (EntryCodec.read(1, input, PeerVersions.SUPPORTED).content() instanceof RequestBatch batch) {
-            batch.requests(PeerVersions.SUPPORTED);
+        if (EntryCodec.read(1, input).content() instanceof RequestBatch batch) {
+            batch.requests();
             batch.rules(1);
         }
     }
@@ -173,7 +171,7 @@ final class PeerForms {
     private static List<byte[]> messages() {
         Position last = new Position(0, 0);
         List<Entry> entries = List.of(
-                new Entry(1, 1, CONFIGURATION), EntryCodec.read(2, entries().get(2), PeerVersions.SUPPORTED));
+                new Entry(1, 1, CONFIGURATION), EntryCodec.read(2, entries().get(2)));
         return Stream.of(
                         new Message.VoteRequest(1, 2, 3, last, Message.VoteRequest.Purpose.ELECTION),
                         new Message.AppendRequest(1, 2, 3, last, entries, 1, 1))

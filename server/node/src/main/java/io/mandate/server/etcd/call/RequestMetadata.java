@@ -186,8 +186,7 @@ public final class RequestMetadata implements ServerInterceptor {
         }
         ConnectionBinding wanted =
                 new ConnectionBinding(Long.parseLong(form.group(1)), Long.parseLong(form.group(2)), closedByClient);
-        ServerCall<ReqT, RespT> confirming =
-                replica.mayBindLeases() ? withHeaders(call, Map.of(MandateMetadata.LEASE_BINDING, binding)) : call;
+        ServerCall<ReqT, RespT> confirming = withHeaders(call, Map.of(MandateMetadata.LEASE_BINDING, binding));
         return Contexts.interceptCall(context.withValue(BINDING, wanted), confirming, metadata, next);
     }
 

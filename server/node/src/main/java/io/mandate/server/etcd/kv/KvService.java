@@ -208,8 +208,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     private void raiseRevision(String above, StreamObserver<TxnResponse> responses) {
         long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
-        CompletableFuture<Outcome> raised =
-                toFailedFuture(() -> write(RevisionRaise.of(above, replica.mayProposeFormat2(), nowMicros)));
+        CompletableFuture<Outcome> raised = toFailedFuture(() -> write(RevisionRaise.of(above, nowMicros)));
         UnaryResponses.send(raised, responses, outcome -> {
             Outcome.Done done = UnaryResponses.expect(outcome, Outcome.Done.class);
             return TxnResponse.newBuilder()

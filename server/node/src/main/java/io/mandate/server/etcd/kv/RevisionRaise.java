@@ -14,18 +14,12 @@ final class RevisionRaise {
     private RevisionRaise() {}
 
     /** Returns the command, or throws the refusal. */
-    static Command of(String above, boolean allReadFormat2, long nowMicros) {
+    static Command of(String above, long nowMicros) {
         if (!above.matches("[0-9]{1,19}")
                 || new BigInteger(above).compareTo(BigInteger.valueOf(RevisionClock.ABOVE_MAX)) > 0) {
             throw Status.INVALID_ARGUMENT
                     .withDescription("mandate: metadata mandate-revision-above '" + above
                             + "' is not a number from 0 to " + RevisionClock.ABOVE_MAX)
-                    .asRuntimeException();
-        }
-        if (!allReadFormat2) {
-            throw Status.FAILED_PRECONDITION
-                    .withDescription("mandate: the revision cannot be raised while a member runs an older release,"
-                            + " or has not been reached: upgrade and start all members")
                     .asRuntimeException();
         }
         if (RevisionClock.INITIAL.at(nowMicros) >= RevisionClock.WIDE) {

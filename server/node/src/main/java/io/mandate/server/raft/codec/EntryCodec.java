@@ -56,9 +56,9 @@ public final class EntryCodec {
     /**
      * Decodes an entry. If it holds a batch of requests, only the batch's header is checked.
      *
-     * @throws UnreadableBatchException if a node that speaks {@code versions} cannot read it
+     * @throws UnreadableBatchException if this release cannot read it
      */
-    public static Entry read(long index, byte[] entry, PeerVersions versions) {
+    public static Entry read(long index, byte[] entry) {
         ByteBuffer bytes = ByteBuffer.wrap(entry);
         if (entry.length < HEADER_BYTES) {
             throw new UnreadableBatchException("an entry of " + entry.length + " bytes");
@@ -67,7 +67,7 @@ public final class EntryCodec {
         byte kind = bytes.get();
         return switch (kind) {
             case BATCH -> {
-                RequestBatch.rejectionReason(bytes, versions).ifPresent(reason -> {
+                RequestBatch.rejectionReason(bytes).ifPresent(reason -> {
                     throw new UnreadableBatchException(reason);
                 });
                 yield new Entry(index, term, RequestBatch.ofEntry(entry));

@@ -4,7 +4,6 @@ import io.mandate.raft.Entry;
 import io.mandate.raft.Position;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.SegmentLog;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -13,14 +12,12 @@ import java.util.NoSuchElementException;
 public final class LogEntries implements Iterator<Entry> {
     private final SegmentLog log;
     private final int group;
-    private final PeerVersions versions;
     private final long lastIndex;
     private long nextIndex;
 
-    public LogEntries(SegmentLog log, int group, long firstIndex, PeerVersions versions) {
+    public LogEntries(SegmentLog log, int group, long firstIndex) {
         this.log = log;
         this.group = group;
-        this.versions = versions;
         this.nextIndex = firstIndex;
         this.lastIndex = log.lastIndex(group);
     }
@@ -33,15 +30,14 @@ public final class LogEntries implements Iterator<Entry> {
     @Override
     public Entry next() {
         byte[] entry = log.read(group, nextIndex).orElseThrow(NoSuchElementException::new);
-        return EntryCodec.read(nextIndex++, entry, versions);
+        return EntryCodec.read(nextIndex++, entry);
     }
 
     /**
      * Whether the log continues from a snapshot that ends at {@code last}. If not, the node stopped after it had stored
      * a leader's snapshot and before it could discard the log that this snapshot replaces.
      */
-    public static boolean continues(
-            SegmentLog log, int group, Position last, PeerVersions versions, Path dataDirectory) {
+    public static boolean continues(SegmentLog log, int group, Position last, Path dataDirectory) {
         if (log.firstIndex(group) > last.index() + 1) {
             throw new DamagedLogException("the log of group " + group + " in " + dataDirectory
                     + " begins with entry " + log.firstIndex(group) + ", but the latest snapshot ends with entry "
@@ -51,7 +47,7 @@ public final class LogEntries implements Iterator<Entry> {
             return false;
         }
         return log.read(group, last.index())
-                .map(entry -> EntryCodec.read(last.index(), entry, versions).term() == last.term())
+                .map(entry -> EntryCodec.read(last.index(), entry).term() == last.term())
                 .orElse(true);
     }
 }

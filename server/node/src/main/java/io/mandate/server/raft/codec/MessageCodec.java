@@ -16,7 +16,6 @@ import io.mandate.raft.Message.TimeoutNow;
 import io.mandate.raft.Message.VoteRequest;
 import io.mandate.raft.Message.VoteResponse;
 import io.mandate.raft.Position;
-import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -51,14 +50,6 @@ public final class MessageCodec {
             List.of(VoteRequest.Purpose.PRE_VOTE, VoteRequest.Purpose.ELECTION, VoteRequest.Purpose.TRANSFER);
 
     private MessageCodec() {}
-
-    /** Whether only a peer that speaks {@link PeerVersions#V3} can read a message. */
-    public static boolean needsVersion3(Message message) {
-        return message instanceof RollbackCheck
-                || message instanceof Abstention
-                || message instanceof RecoveryRequest
-                || message instanceof RecoveryResponse;
-    }
 
     public static void write(int group, Message message, ByteBuf out) {
         out.writeShort(group);
@@ -130,7 +121,7 @@ public final class MessageCodec {
      *
      * @throws TransportException if the message is malformed or of an unknown type
      */
-    public static Message read(long from, long to, ByteBuf in, PeerVersions versions) {
+    public static Message read(long from, long to, ByteBuf in) {
         try {
             int type = in.readUnsignedByte();
             long term = in.readLong();
@@ -140,7 +131,7 @@ public final class MessageCodec {
                     yield new VoteRequest(from, to, term, readPosition(in), purpose);
                 }
                 case VOTE_RESPONSE -> new VoteResponse(from, to, term, in.readBoolean(), in.readBoolean());
-                case APPEND_REQUEST -> readAppendRequest(from, to, term, in, versions);
+                case APPEND_REQUEST -> readAppendRequest(from, to, term, in);
                 case APPEND_RESPONSE -> readAppendResponse(from, to, term, in);
                 case APPEND_REJECTION ->
                     new AppendRejection(from, to, term, in.readLong(), readPosition(in), in.readLong());
@@ -167,7 +158,7 @@ public final class MessageCodec {
         return new Position(in.readLong(), in.readLong());
     }
 
-    private static AppendRequest readAppendRequest(long from, long to, long term, ByteBuf in, PeerVersions versions) {
+    private static AppendRequest readAppendRequest(long from, long to, long term, ByteBuf in) {
         Position previous = readPosition(in);
         long committedIndex = in.readLong();
         long round = in.readLong();
@@ -186,7 +177,7 @@ public final class MessageCodec {
             }
             byte[] bytes = new byte[length];
             in.readBytes(bytes);
-            Entry entry = EntryCodec.read(previous.index() + i, bytes, versions);
+            Entry entry = EntryCodec.read(previous.index() + i, bytes);
             if (entry.term() < lastTerm || entry.term() > term) {
                 throw new TransportException("an entry of term " + entry.term() + " after one of " + lastTerm
                         + ", in a message of term " + term);

@@ -15,11 +15,6 @@ public final class PeerMessages {
     /** A {@link MemberRequest} for the leader of group 0. */
     public static final int CHANGE_MEMBERS = 17;
 
-    public static final int SNAPSHOT_PART = 18;
-
-    /** Takes the place of {@link #SNAPSHOT_PART} from protocol 3 on. */
-    public static final int CHECKED_SNAPSHOT_PART = 30;
-
     /** The leader of group 0 tells a group's leader which members were decided. */
     public static final int FOLLOW_MEMBERS = 19;
 
@@ -28,6 +23,9 @@ public final class PeerMessages {
 
     /** Asks for a {@link NodeReport}. */
     public static final int REPORT = 21;
+
+    /** A part of the snapshot that a leader sends to a member. */
+    public static final int SNAPSHOT_PART = 30;
 
     private PeerMessages() {}
 }

@@ -237,7 +237,7 @@ final class Applier {
     private int applyRequests(Position position, RequestBatch batch) {
         AnswerRules rules =
                 batch.rules(queue.isAwaited(position) ? queue.limits().writeBytesMax() : 0);
-        List<Request> requests = batch.requests(context.versions());
+        List<Request> requests = batch.requests();
         List<Outcome> outcomes = machine.apply(position.index(), position.term(), requests, rules);
         List<Proposal> own = queue.applied(position);
         batch.completed();

@@ -5,20 +5,17 @@ import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.loop.LoopTasks;
 import io.mandate.server.raft.transport.PeerNetwork;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.util.concurrent.Executor;
 
 /**
  * The dependencies that every component of a Raft group gets: the group's number, and the services that all groups of
  * the node share. Thread-safe.
  *
- * @param versions the versions of the peer protocol that this node speaks
  * @param background reads and writes snapshots and old entries, one task at a time
  */
 public record GroupContext(
         int group,
         ReplicaOptions options,
-        PeerVersions versions,
         PeerNetwork network,
         LoopTasks loop,
         Executor background,

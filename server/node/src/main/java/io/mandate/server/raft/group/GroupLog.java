@@ -85,7 +85,7 @@ final class GroupLog {
      */
     Iterable<Entry> open(SegmentLog opened, Position last) {
         if (!LogEntries.continues(
-                opened, group, last, context.versions(), context.options().dataDirectory())) {
+                opened, group, last, context.options().dataDirectory())) {
             opened.write(new LogBatch().reset(group, last.index() + 1));
         }
         writtenIndex = opened.lastIndex(group);
@@ -95,7 +95,7 @@ final class GroupLog {
         committedIndex = EntryCodec.readCommittedIndex(note);
         notedNanos = context.loop().nanoTime();
         log = opened;
-        return () -> new LogEntries(opened, group, last.index() + 1, context.versions());
+        return () -> new LogEntries(opened, group, last.index() + 1);
     }
 
     private SegmentLog log() {
@@ -225,7 +225,7 @@ final class GroupLog {
                 break;
             }
             bytes += entry.get().length;
-            entries.add(EntryCodec.read(index, entry.get(), context.versions()));
+            entries.add(EntryCodec.read(index, entry.get()));
         }
         return entries;
     }
@@ -241,6 +241,6 @@ final class GroupLog {
         }
         byte[] entry = log().read(group, index)
                 .orElseThrow(() -> new AssertionError("group " + group + " lacks the committed entry " + index));
-        return List.of(EntryCodec.read(index, entry, context.versions()));
+        return List.of(EntryCodec.read(index, entry));
     }
 }

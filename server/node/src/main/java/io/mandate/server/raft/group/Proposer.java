@@ -2,7 +2,6 @@ package io.mandate.server.raft.group;
 
 import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
 
-import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.raft.Admission;
 import io.mandate.raft.RaftCore;
@@ -17,7 +16,6 @@ import io.mandate.server.raft.proposal.Proposal;
 import io.mandate.server.raft.proposal.ProposalQueue;
 import io.mandate.server.raft.proposal.RequestBatch;
 import io.mandate.server.raft.transport.PeerNetwork;
-import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -34,27 +32,17 @@ import org.jspecify.annotations.Nullable;
  * leader has applied, which also tells the follower what is committed, so the wait costs no message.
  */
 final class Proposer {
-    private final PeerVersions versions;
     private final PeerNetwork network;
     private final LoopTasks loop;
     private final ProposalQueue queue;
-    private final KeyspaceMachine machine;
     private final Applier applier;
     private final KnownLeader leader;
     private final LeaderCalls leaderCalls;
 
-    Proposer(
-            GroupContext context,
-            ProposalQueue queue,
-            KeyspaceMachine machine,
-            Applier applier,
-            KnownLeader leader,
-            LeaderCalls leaderCalls) {
-        this.versions = context.versions();
+    Proposer(GroupContext context, ProposalQueue queue, Applier applier, KnownLeader leader, LeaderCalls leaderCalls) {
         this.network = context.network();
         this.loop = context.loop();
         this.queue = queue;
-        this.machine = machine;
         this.applier = applier;
         this.leader = leader;
         this.leaderCalls = leaderCalls;
@@ -62,11 +50,9 @@ final class Proposer {
 
     /** Proposes the queued requests in batches, here or at the leader. They wait while no leader can be reached. */
     void propose(RaftCore core) {
-        int version = network.commonVersion();
-        Keyspace keyspace = machine.keyspace();
         long elsewhere = leader.leaderElsewhere();
         if (leader.isSelf()) {
-            for (var batch = queue.next(version, keyspace); batch.isPresent(); batch = queue.next(version, keyspace)) {
+            for (var batch = queue.next(); batch.isPresent(); batch = queue.next()) {
                 if (core.propose(batch.get()) != Admission.ACCEPTED) {
                     queue.putBack(batch.get());
                     return;
@@ -74,7 +60,7 @@ final class Proposer {
                 queue.appended(core.last(), batch.get());
             }
         } else if (elsewhere != NO_LEADER && network.isConnected(elsewhere)) {
-            for (var batch = queue.next(version, keyspace); batch.isPresent(); batch = queue.next(version, keyspace)) {
+            for (var batch = queue.next(); batch.isPresent(); batch = queue.next()) {
                 forward(elsewhere, batch.get());
             }
         }
@@ -106,8 +92,7 @@ final class Proposer {
         if (!leader.isSelf()) {
             return CompletableFuture.completedFuture(OutcomesCodec.notLeader());
         }
-        List<Proposal> proposals = RequestBatch.decode(ByteBuffer.wrap(request), versions, queue::proposal);
-        boolean knowsBounds = RequestBatch.hasBounds(ByteBuffer.wrap(request));
+        List<Proposal> proposals = RequestBatch.decode(ByteBuffer.wrap(request), queue::proposal);
         proposals.forEach(queue::add);
         loop.wake();
         CompletableFuture<byte[]> response = new CompletableFuture<>();
@@ -115,7 +100,7 @@ final class Proposer {
         BiConsumer<Outcome, Throwable> completed = (outcome, failure) -> {
             if (open.decrementAndGet() == 0) {
                 response.complete(OutcomesCodec.write(
-                        proposals, applier.applied(), queue.limits().writeBytesMax(), knowsBounds));
+                        proposals, applier.applied(), queue.limits().writeBytesMax()));
             }
         };
         for (Proposal proposal : proposals) {

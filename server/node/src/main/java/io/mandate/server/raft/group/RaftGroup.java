@@ -93,7 +93,7 @@ public final class RaftGroup {
                 number, context.options(), context.network(), loop, context.background(), context.memory());
         this.log = new GroupLog(context, snapshots);
         this.applier = new Applier(context, machine, log, snapshots, queue, announcer);
-        this.proposer = new Proposer(context, queue, machine, applier, leader, leaderCalls);
+        this.proposer = new Proposer(context, queue, applier, leader, leaderCalls);
         this.replica =
                 new RaftReplica(context, machine, leader, leaderCalls, transfer, queue, reads, applier, log, snapshots);
     }
@@ -236,7 +236,7 @@ public final class RaftGroup {
         raft.wantCommits(machine.isAwaited() || queue.hasAppended());
         reads.begin(raft, leader.isSelf());
         if (!leader.isSelf()
-                || leap.advance(raft, machine.keyspace(), applier.applied().term(), context.network())) {
+                || leap.advance(raft, machine.keyspace(), applier.applied().term())) {
             proposer.propose(raft);
             configurations.advance(raft, leader.isSelf(), nowNanos);
         }

@@ -22,7 +22,6 @@ import io.mandate.server.raft.loop.LoopTasks;
 import io.mandate.server.raft.proposal.Proposal;
 import io.mandate.server.raft.proposal.ProposalQueue;
 import io.mandate.server.raft.snapshot.GroupSnapshots;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -169,11 +168,6 @@ public final class RaftReplica implements Replica {
     public long clusterIdForClients() {
         return RestoredIds.forClients(
                 context.options().clusterId(), keyspace().revisionClock().restoredMicros());
-    }
-
-    @Override
-    public boolean mayProposeFormat2() {
-        return context.network().commonVersion() >= PeerVersions.V3;
     }
 
     @Override

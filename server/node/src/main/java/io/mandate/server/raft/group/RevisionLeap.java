@@ -8,7 +8,6 @@ import io.mandate.raft.Admission;
 import io.mandate.raft.RaftCore;
 import io.mandate.server.raft.proposal.ProposalQueue;
 import io.mandate.server.raft.proposal.RequestBatch;
-import io.mandate.server.raft.transport.PeerNetwork;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -41,7 +40,7 @@ final class RevisionLeap {
      *
      * @param appliedTerm the term of the last applied entry
      */
-    boolean advance(RaftCore core, Keyspace keyspace, long appliedTerm, PeerNetwork network) {
+    boolean advance(RaftCore core, Keyspace keyspace, long appliedTerm) {
         if (givenUp.isEmpty()
                 || leaptTerm == core.term()
                 || givenUp.stream().noneMatch(core.configuration()::isMember)) {
@@ -54,7 +53,7 @@ final class RevisionLeap {
         long passed = keyspace.revisionClock().at(nowMicros) - 1;
         if (passed >= keyspace.revision()) {
             List<Request> leap = despiteAlarms(new Command.RaiseRevision(passed, nowMicros), keyspace);
-            for (RequestBatch batch : queue.unanswered(leap, network.commonVersion())) {
+            for (RequestBatch batch : queue.unanswered(leap)) {
                 if (core.propose(batch) != Admission.ACCEPTED) {
                     return false;
                 }

@@ -68,7 +68,7 @@ final class GroupSalvage {
     }
 
     private Optional<Entry> entry(long index) throws IOException {
-        return log.entry(group, index).map(bytes -> EntryCodec.read(index, bytes, PeerVersions.SUPPORTED));
+        return log.entry(group, index).map(bytes -> EntryCodec.read(index, bytes));
     }
 
     /**
@@ -83,7 +83,7 @@ final class GroupSalvage {
                 return;
             }
             if (entry.content() instanceof RequestBatch batch) {
-                batch.requests(PeerVersions.SUPPORTED)
+                batch.requests()
                         .forEach(request -> keyspace.apply(entry.index(), entry.term(), request, batch.rules(0)));
                 trim();
             }
@@ -112,7 +112,7 @@ final class GroupSalvage {
                 index != 0;
                 index = log.firstReadable(group, index + 1)) {
             if (entry(index).map(Entry::content).orElse(null) instanceof RequestBatch batch) {
-                batch.requests(PeerVersions.SUPPORTED).forEach(this::learnFrom);
+                batch.requests().forEach(this::learnFrom);
             }
         }
     }

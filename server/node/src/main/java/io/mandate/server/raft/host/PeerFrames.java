@@ -3,7 +3,6 @@ package io.mandate.server.raft.host;
 import io.mandate.raft.Message;
 import io.mandate.server.raft.codec.MessageCodec;
 import io.mandate.server.raft.transport.PeerNetwork;
-import io.mandate.server.raft.transport.PeerVersions;
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.List;
@@ -23,10 +22,7 @@ final class PeerFrames {
         this.network = network;
     }
 
-    /**
-     * Adds a group's messages. A message is dropped, which Raft allows, if its receiver is not connected or speaks too
-     * old a protocol to read it.
-     */
+    /** Adds a group's messages. A message is dropped, which Raft allows, if its receiver is not connected. */
     void add(int group, List<Message> messages) {
         for (Message message : messages) {
             add(group, message);
@@ -37,9 +33,6 @@ final class PeerFrames {
         long member = message.to();
         if (!network.isConnected(member)) {
             network.meters().sendFailed(member);
-            return;
-        }
-        if (MessageCodec.needsVersion3(message) && network.versionWith(member) < PeerVersions.V3) {
             return;
         }
         ByteBuf frame = frames.computeIfAbsent(member, first -> network.frame());

@@ -26,7 +26,6 @@ import io.mandate.server.raft.membership.LivenessProbe;
 import io.mandate.server.raft.membership.PeerDirectory;
 import io.mandate.server.raft.placement.LeaderPlacement;
 import io.mandate.server.raft.transport.PeerNetwork;
-import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
@@ -68,7 +67,6 @@ public final class RaftDriver {
     private static final long HOUSEKEEPING_NANOS = 1_000_000_000;
 
     private final long self;
-    private final PeerVersions versions;
     private final NodeLoop loop;
     private final RandomGenerator random;
     private final LoopTasks tasks;
@@ -108,7 +106,6 @@ public final class RaftDriver {
     /** Creates the components, in the order of their dependencies. */
     private RaftDriver(
             ReplicaOptions options,
-            PeerVersions versions,
             NodeLoop loop,
             PeerNetwork network,
             Executor background,
@@ -116,13 +113,12 @@ public final class RaftDriver {
             RandomGenerator random,
             MemoryBudget memory) {
         this.self = options.memberId();
-        this.versions = versions;
         this.loop = loop;
         this.random = random;
         this.tasks = new LoopTasks(loop, LOG);
         List<RaftGroup> created = new ArrayList<>();
         for (int group = 0; group < options.settings().groups(); group++) {
-            created.add(new RaftGroup(new GroupContext(group, options, versions, network, tasks, background, memory)));
+            created.add(new RaftGroup(new GroupContext(group, options, network, tasks, background, memory)));
         }
         this.groups = List.copyOf(created);
         this.replicas = groups.stream().map(RaftGroup::replica).toList();
@@ -152,14 +148,13 @@ public final class RaftDriver {
      */
     public static RaftDriver create(
             ReplicaOptions options,
-            PeerVersions versions,
             NodeLoop loop,
             PeerNetwork network,
             Executor background,
             Executor logWriter,
             RandomGenerator random,
             MemoryBudget memory) {
-        RaftDriver driver = new RaftDriver(options, versions, loop, network, background, logWriter, random, memory);
+        RaftDriver driver = new RaftDriver(options, loop, network, background, logWriter, random, memory);
         driver.tasks.attach(driver::iterate, driver::stopGroups);
         driver.groups.forEach(RaftGroup::handleCalls);
         return driver;
@@ -293,7 +288,7 @@ public final class RaftDriver {
             if (group >= groups.size()) {
                 throw new TransportException("a message names no group from 0 to " + (groups.size() - 1));
             }
-            Message message = MessageCodec.read(from, self, frame, versions);
+            Message message = MessageCodec.read(from, self, frame);
             if (message instanceof Message.RollbackCheck rollbackCheck) {
                 tasks.handle(() -> recoverIfRefuted(groups.get(group), rollbackCheck, nowNanos));
             }

@@ -130,7 +130,7 @@ public final class RaftHost implements AutoCloseable {
         this(options, PeerVersions.SUPPORTED);
     }
 
-    /** Opens a host that speaks the given versions of the peer protocol, to imitate another release in tests. */
+    /** Opens a host whose hello names the given versions of the peer protocol, to imitate another release in tests. */
     RaftHost(ReplicaOptions given, PeerVersions versions) {
         this(given, Identity.open(given), versions, MemoryBudget.ofThisJvm());
     }
@@ -183,7 +183,6 @@ public final class RaftHost implements AutoCloseable {
         WatchedExecutor watchedBackground = new WatchedExecutor(background);
         this.driver = RaftDriver.create(
                 options,
-                versions,
                 new NettyLoop(loop),
                 transport,
                 watchedBackground,
@@ -560,10 +559,5 @@ public final class RaftHost implements AutoCloseable {
 
     RaftGroup group(int number) {
         return driver.group(number);
-    }
-
-    /** The highest version of the peer protocol that all members speak. Log entries must not use a higher one. */
-    int commonVersion() {
-        return transport.commonVersion();
     }
 }

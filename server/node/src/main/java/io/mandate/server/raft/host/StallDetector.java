@@ -37,8 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>Threads for which replication and leases never wait are not watched, such as those of backups and the audit log.
  *
  * <p>A withdrawn node refuses calls with {@code Unavailable}, and not with "no leader", at which etcd's client would
- * end its watches. While a member speaks peer protocol 2, nobody is asked for times, and every member that answers
- * counts as quick.
+ * end its watches.
  */
 final class StallDetector {
     private static final Logger LOG = LoggerFactory.getLogger(StallDetector.class);

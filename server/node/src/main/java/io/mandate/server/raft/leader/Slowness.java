@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
  * time, in nanoseconds, that a write of the member's log takes at present, or for which another of its threads has been
  * blocked. Thread-safe.
  *
- * <p>An empty request only asks whether the member runs, and a stalled member fails it. From protocol 3 on, a request
- * of one byte asks for the slowness, and the answer has eight bytes.
+ * <p>An empty request only asks whether the member runs, and a stalled member fails it. A request of one byte asks for the
+ * slowness, and the answer has eight bytes.
  */
 public final class Slowness {
     /** The slowness of a member that is stalled. */
@@ -43,18 +43,11 @@ public final class Slowness {
         });
     }
 
-    /**
-     * Asks a member for its slowness. The result is empty if the member does not answer, and 0 if it runs but the
-     * protocol version in use cannot carry the value.
-     */
+    /** Asks a member for its slowness. The result is empty if the member gives no valid answer. */
     public static CompletableFuture<OptionalLong> of(PeerNetwork network, long member, long answerMillisMax) {
-        byte[] request = new byte[network.commonVersion() >= PeerVersions.V3 ? 1 : 0];
-        return network.call(member, 0, PeerMessages.IS_RUNNING, request, answerMillisMax)
-                .handle((answer, failure) -> answer == null
+        return network.call(member, 0, PeerMessages.IS_RUNNING, new byte[1], answerMillisMax)
+                .handle((answer, _) -> answer == null || answer.length < Long.BYTES
                         ? OptionalLong.empty()
-                        : OptionalLong.of(
-                                answer.length < Long.BYTES
-                                        ? 0
-                                        : ByteBuffer.wrap(answer).getLong()));
+                        : OptionalLong.of(ByteBuffer.wrap(answer).getLong()));
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param outcomes in the order of {@code proposals}, with null for each that has failed; shorter if the response was
  *     partly unreadable
- * @param applied an entry at or after the requests' entry; the start of the log if the leader has named none
+ * @param applied an entry at or after the requests' entry; the start of the log if the response was unreadable
  */
 public record LeaderOutcomes(List<Proposal> proposals, List<@Nullable Outcome> outcomes, Position applied) {
     /** Completes the proposals that have not failed meanwhile. */

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>The index and term at the end belong to the last entry that the leader has applied. The follower answers its
- * clients once it has applied that entry too. Release 0.0.3 neither writes nor reads these two fields.
+ * clients once it has applied that entry too.
  */
 public final class OutcomesCodec {
     private static final Logger LOG = LoggerFactory.getLogger(OutcomesCodec.class);
@@ -50,10 +50,8 @@ public final class OutcomesCodec {
      *
      * @param applied the last entry that this node has applied
      * @param answerBytesMax the maximum total size of the answers; those beyond it are reported as lost
-     * @param knowsBounds whether the forwarding node can decode the refusals for oversized answers; if not, they are
-     *     sent as failure codes
      */
-    public static byte[] write(List<Proposal> proposals, Position applied, long answerBytesMax, boolean knowsBounds) {
+    public static byte[] write(List<Proposal> proposals, Position applied, long answerBytesMax) {
         List<@Nullable Outcome> outcomes = new ArrayList<>(proposals.size());
         byte[] states = new byte[proposals.size()];
         int size = 1 + states.length + POSITION_BYTES;
@@ -69,8 +67,7 @@ public final class OutcomesCodec {
                 } else if (bytes > AnswerLimits.UNCOUNTED_BYTES_MAX) {
                     leftBytes -= bytes;
                 }
-                states[i] = knowsBounds ? 0 : stateWithoutBounds(outcome);
-                size += states[i] == 0 ? OutcomeCodec.size(outcome) : 0;
+                size += OutcomeCodec.size(outcome);
             }
             outcomes.add(outcome);
         }
@@ -82,21 +79,6 @@ public final class OutcomesCodec {
             }
         }
         return bytes.putLong(applied.index()).putLong(applied.term()).array();
-    }
-
-    /**
-     * Maps the two refusals for oversized responses to failure codes that older members can decode. A lost response
-     * becomes a timeout, since the write may have taken effect; a refused write becomes "request too large". Returns 0
-     * for any other outcome.
-     */
-    private static byte stateWithoutBounds(Outcome outcome) {
-        if (outcome instanceof Outcome.Refused refused && refused.reason() == Outcome.Refused.Reason.ANSWER_LOST) {
-            return (byte) ReplicationException.Kind.TIMED_OUT.code();
-        }
-        if (outcome instanceof Outcome.Refused refused && refused.reason() == Outcome.Refused.Reason.ANSWER_TOO_LARGE) {
-            return (byte) ReplicationException.Kind.REQUEST_TOO_LARGE.code();
-        }
-        return 0;
     }
 
     /**
@@ -115,9 +97,7 @@ public final class OutcomesCodec {
                 }
                 outcomes.add(state == 0 ? OutcomeCodec.read(bytes) : null);
             }
-            if (bytes.hasRemaining()) {
-                applied = new Position(bytes.getLong(), bytes.getLong());
-            }
+            applied = new Position(bytes.getLong(), bytes.getLong());
         } catch (BufferUnderflowException | IllegalArgumentException | MalformedDataException unreadable) {
             String why = "the leader's response cannot be read: " + unreadable;
             LOG.warn("response-unreadable requests={} cause={}", proposals.size(), Quoted.of(why));

@@ -1,6 +1,5 @@
 package io.mandate.server.raft.proposal;
 
-import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.codec.RequestCodec;
@@ -106,14 +105,14 @@ public final class ProposalQueue {
     }
 
     /** Packs small requests of the leader itself, for whose outcomes nobody waits, into as few batches as possible. */
-    public List<RequestBatch> unanswered(List<Request> requests, int version) {
+    public List<RequestBatch> unanswered(List<Request> requests) {
         List<Proposal> proposals = requests.stream()
                 .map(request -> proposal(request, RequestCodec.size(request)))
                 .toList();
         List<RequestBatch> batches = new ArrayList<>();
         for (int from = 0; from < proposals.size(); from += RequestBatch.REQUESTS_MAX) {
             int to = Math.min(from + RequestBatch.REQUESTS_MAX, proposals.size());
-            batches.add(RequestBatch.of(proposals.subList(from, to), version, limits));
+            batches.add(RequestBatch.of(proposals.subList(from, to), limits));
         }
         return batches;
     }
@@ -142,11 +141,8 @@ public final class ProposalQueue {
     /**
      * Packs the next batch, or returns empty if no request waits. A batch ends before the answers for which memory was
      * reserved would exceed one response.
-     *
-     * @param keyspace this node's keyspace, from which the sizes of answers are estimated if the batch's format cannot
-     *     carry size limits
      */
-    public Optional<RequestBatch> next(int version, Keyspace keyspace) {
+    public Optional<RequestBatch> next() {
         takeAdded();
         List<Proposal> packed = new ArrayList<>();
         int bytes = 0;
@@ -159,9 +155,7 @@ public final class ProposalQueue {
                 waitingLike(next).addFirst(next);
                 break;
             }
-            if (!next.outcome.isDone()
-                    && !next.dropIfAbandoned()
-                    && (RequestBatch.hasBounds(version) || !refuseByForecast(next, keyspace))) {
+            if (!next.outcome.isDone() && !next.dropIfAbandoned()) {
                 packed.add(next);
                 bytes += next.bytes;
                 answerBytes += next.answerRoomBytes();
@@ -171,28 +165,7 @@ public final class ProposalQueue {
             return Optional.empty();
         }
         time(packed.get(0));
-        return Optional.of(RequestBatch.of(packed, version, limits));
-    }
-
-    /**
-     * Refuses a request if its answer would be too large in the current keyspace, and returns whether it did. An entry
-     * without size limits is applied however large its answer is, and members of an older release build the whole
-     * answer.
-     */
-    private boolean refuseByForecast(Proposal proposal, Keyspace keyspace) {
-        Request request = proposal.request;
-        long bytesMax = Math.min(limits.writeBytesMax(), request.answerBound().bytes());
-        if (request.id() != null) {
-            // The answer is kept for retries. Entries without size limits evict kept answers only at a fixed limit, so
-            // up to twice this node's own limit is tolerated.
-            long roomBytes = Math.min(limits.keptBytesMax(), 2L * limits.keptBytesMax() - keyspace.keptAnswerBytes());
-            bytesMax = Math.min(bytesMax, Math.max(AnswerLimits.UNCOUNTED_BYTES_MAX, roomBytes));
-        }
-        if (!keyspace.answerWouldExceed(request, bytesMax)) {
-            return false;
-        }
-        proposal.complete(new Outcome.Refused(keyspace.revision(), Outcome.Refused.Reason.ANSWER_TOO_LARGE));
-        return true;
+        return Optional.of(RequestBatch.of(packed, limits));
     }
 
     private @Nullable Proposal pollWaiting() {

@@ -7,7 +7,6 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.raft.Command;
 import io.mandate.server.memory.AnswerLimits;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +21,9 @@ import java.util.Optional;
  *   2 (1) | count (4) | bound of an answer (4) | bound of kept answers (4) | for each request: its bound (4) | request
  * </pre>
  *
- * The version of the peer protocol determines the format, see {@link #formatOf}: a new command, or a changed one, needs
- * a new version. A batch is encoded in the version that all members speak, so that no member has an entry in its log
- * that it cannot read.
+ * A node writes format 2. It reads format 1 too, which stored logs have, and which a node of release 59c33af1 sends
+ * until it has reached every member. A new command, or a changed one, needs a new format and a new version of the peer
+ * protocol, so that no member has an entry in its log that it cannot read.
  *
  * <p>Format 2 adds size limits (bounds) for responses. A write whose response is too large is refused, and all replicas
  * must decide alike although their heaps differ, so the limits are part of the entry. The two in the header are the
@@ -51,6 +50,9 @@ public final class RequestBatch implements Command {
 
     private static final int HEADER_BYTES = 1 + 4;
 
+    /** The format that is written, which is the highest that is read. */
+    private static final int FORMAT = 2;
+
     /** The first format that has bounds. */
     private static final int BOUNDED_FORMAT = 2;
 
@@ -69,38 +71,27 @@ public final class RequestBatch implements Command {
         this.proposals = proposals;
     }
 
-    /** @param version the version of the peer protocol that all readers speak */
-    static RequestBatch of(List<Proposal> proposals, int version, AnswerLimits limits) {
-        boolean bounded = hasBounds(version);
-        int bytes = bounded ? BOUNDS_BYTES + Integer.BYTES * proposals.size() : 0;
+    static RequestBatch of(List<Proposal> proposals, AnswerLimits limits) {
+        int bytes = ENTRY_HEADER_BYTES + HEADER_BYTES + BOUNDS_BYTES;
         for (Proposal proposal : proposals) {
-            bytes += proposal.bytes;
+            bytes += Integer.BYTES + proposal.bytes;
         }
-        ByteBuffer entry = ByteBuffer.allocate(ENTRY_HEADER_BYTES + HEADER_BYTES + bytes);
-        entry.position(ENTRY_HEADER_BYTES).put((byte) formatOf(version)).putInt(proposals.size());
-        if (bounded) {
-            entry.putInt(limits.writeBytesMax()).putInt(limits.keptBytesMax());
-        }
+        ByteBuffer entry = ByteBuffer.allocate(bytes);
+        entry.position(ENTRY_HEADER_BYTES).put((byte) FORMAT).putInt(proposals.size());
+        entry.putInt(limits.writeBytesMax()).putInt(limits.keptBytesMax());
         for (Proposal proposal : proposals) {
-            if (bounded) {
-                AnswerBound bound = proposal.request.answerBound();
-                entry.putInt(bound.isLast() ? bound.bytes() : -bound.bytes());
-            }
+            AnswerBound bound = proposal.request.answerBound();
+            entry.putInt(bound.isLast() ? bound.bytes() : -bound.bytes());
             RequestCodec.write(proposal.request, entry);
         }
         return new RequestBatch(entry.array(), proposals);
-    }
-
-    /** Whether the batches of a version of the peer protocol have bounds for answers. */
-    public static boolean hasBounds(int version) {
-        return formatOf(version) >= BOUNDED_FORMAT;
     }
 
     /**
      * Whether an encoded batch has bounds for answers. The buffer must be at the start of a readable batch, after the
      * entry's header, and is not changed.
      */
-    public static boolean hasBounds(ByteBuffer bytes) {
+    private static boolean hasBounds(ByteBuffer bytes) {
         return (bytes.get(bytes.position()) & 0xff) >= BOUNDED_FORMAT;
     }
 
@@ -155,11 +146,11 @@ public final class RequestBatch implements Command {
     /**
      * The requests, which are decoded unless this node has proposed them.
      *
-     * @throws UnreadableBatchException if a node that speaks {@code versions} cannot read the batch
+     * @throws UnreadableBatchException if this release cannot read the batch
      */
-    public List<Request> requests(PeerVersions versions) {
+    public List<Request> requests() {
         if (proposals.isEmpty()) {
-            return decode(encoded(), versions, (request, bytes) -> request);
+            return decode(encoded(), (request, bytes) -> request);
         }
         List<Request> requests = new ArrayList<>(proposals.size());
         for (Proposal proposal : proposals) {
@@ -168,25 +159,15 @@ public final class RequestBatch implements Command {
         return requests;
     }
 
-    /**
-     * The batch format of a peer protocol version: protocol 2 uses format 1, and each later version the next format.
-     */
-    static int formatOf(int version) {
-        return version - 1;
-    }
-
-    /**
-     * Returns why a node that speaks {@code versions} cannot read a batch, as far as its header shows; does not change
-     * the buffer.
-     */
-    public static Optional<String> rejectionReason(ByteBuffer bytes, PeerVersions versions) {
+    /** Returns why this release cannot read a batch, as far as its header shows; does not change the buffer. */
+    public static Optional<String> rejectionReason(ByteBuffer bytes) {
         if (bytes.remaining() < HEADER_BYTES) {
             return Optional.of("a batch of " + bytes.remaining() + " bytes");
         }
         int format = bytes.get(bytes.position()) & 0xff;
-        if (format < 1 || format > formatOf(versions.highest())) {
-            return Optional.of("a batch of format " + format + ", this release reads formats up to "
-                    + formatOf(versions.highest()) + ": run the release that wrote it, or a newer one");
+        if (format < 1 || format > FORMAT) {
+            return Optional.of("a batch of format " + format + ", this release reads formats up to " + FORMAT
+                    + ": run the release that wrote it, or a newer one");
         }
         int count = bytes.getInt(bytes.position() + 1);
         if (count < 1 || count > REQUESTS_MAX) {
@@ -201,10 +182,10 @@ public final class RequestBatch implements Command {
     /**
      * Decodes a batch without the header of an entry.
      *
-     * @throws UnreadableBatchException if a node that speaks {@code versions} cannot read the batch
+     * @throws UnreadableBatchException if this release cannot read the batch
      */
-    public static <T> List<T> decode(ByteBuffer bytes, PeerVersions versions, Decoded<T> decoded) {
-        rejectionReason(bytes, versions).ifPresent(reason -> {
+    public static <T> List<T> decode(ByteBuffer bytes, Decoded<T> decoded) {
+        rejectionReason(bytes).ifPresent(reason -> {
             throw new UnreadableBatchException(reason);
         });
         boolean bounded = hasBounds(bytes);

@@ -70,16 +70,14 @@ final class LeaderSnapshots {
     }
 
     void handleCalls(PeerNetwork network) {
-        int group = files.owner().group();
-        network.handle(group, PeerMessages.SNAPSHOT_PART, part -> handle(part, false));
-        network.handle(group, PeerMessages.CHECKED_SNAPSHOT_PART, part -> handle(part, true));
+        network.handle(files.owner().group(), PeerMessages.SNAPSHOT_PART, this::handle);
     }
 
     void deliverTo(Consumer<Message> started) {
         core = started;
     }
 
-    private CompletableFuture<byte[]> handle(byte[] part, boolean checked) {
+    private CompletableFuture<byte[]> handle(byte[] part) {
         Consumer<Message> started = core;
         if (started == null) {
             return CompletableFuture.failedFuture(
@@ -87,7 +85,7 @@ final class LeaderSnapshots {
         }
         return CompletableFuture.supplyAsync(
                 () -> {
-                    parts.accept(part, checked).ifPresent(arrival -> loop.execute(() -> tell(started, arrival)));
+                    parts.accept(part).ifPresent(arrival -> loop.execute(() -> tell(started, arrival)));
                     return new byte[0];
                 },
                 background);

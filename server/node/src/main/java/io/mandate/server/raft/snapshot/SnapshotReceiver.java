@@ -1,6 +1,5 @@
 package io.mandate.server.raft.snapshot;
 
-import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
@@ -32,11 +31,10 @@ final class SnapshotReceiver {
     /**
      * Takes a part; returns the snapshot if it was the last one.
      *
-     * @param checked whether the part ends with a checksum
      * @throws IllegalArgumentException if the part or the snapshot is refused
      */
-    Optional<Arrival> accept(byte[] part, boolean checked) {
-        int end = part.length - (checked ? Integer.BYTES : 0);
+    Optional<Arrival> accept(byte[] part) {
+        int end = part.length - Integer.BYTES;
         if (end <= SnapshotSender.HEADER_BYTES) {
             throw new IllegalArgumentException("snapshot chunk too short: " + part.length + " bytes");
         }
@@ -44,15 +42,13 @@ final class SnapshotReceiver {
         try {
             Transfer present = transferOf(bytes);
             transfer = null;
-            if (checked) {
-                requireChecksum(present, part, end);
-            }
+            requireChecksum(present, part, end);
             present.writer().append(bytes);
             if (present.writer().bodyBytes() < present.size()) {
                 transfer = present;
                 return Optional.empty();
             }
-            return Optional.of(new Arrival(present.sender(), present.term(), finish(present, checked)));
+            return Optional.of(new Arrival(present.sender(), present.term(), finish(present)));
         } catch (IOException failed) {
             throw files.abandon(Origin.RECEIVED, failed);
         } finally {
@@ -97,27 +93,23 @@ final class SnapshotReceiver {
         }
     }
 
-    private StoredSnapshot finish(Transfer complete, boolean checked) throws IOException {
+    private StoredSnapshot finish(Transfer complete) throws IOException {
         complete.writer().finish();
         try {
-            return files.keep(readBack(complete.writer().file(), complete.term(), checked));
+            return files.keep(readBack(complete.writer().file()));
         } catch (DamagedFileException damaged) {
             throw new IllegalArgumentException("the receiver refuses the snapshot: " + damaged.problem(), damaged);
         }
     }
 
-    private StoredSnapshot readBack(Path file, long senderTerm, boolean checked) {
+    private StoredSnapshot readBack(Path file) {
         try (SnapshotReader reader = SnapshotReader.open(file, files.owner())) {
-            requireWhole(reader, senderTerm, checked);
+            requireWhole(reader);
             return reader.stored();
         }
     }
 
-    private static void requireWhole(SnapshotReader reader, long senderTerm, boolean checked) {
-        Keyspace counters = reader.readKeyspace(KeyspaceSnapshotReader.ofCountersOnly(), bytes -> {});
-        if (!checked) {
-            UncheckedHeader.requireFitsKeyspace(reader.stored(), counters);
-            UncheckedHeader.requireFitsSender(reader.stored(), counters, senderTerm);
-        }
+    private static void requireWhole(SnapshotReader reader) {
+        reader.readKeyspace(KeyspaceSnapshotReader.ofCountersOnly(), bytes -> {});
     }
 }

@@ -2,7 +2,6 @@ package io.mandate.server.raft.snapshot;
 
 import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.transport.PeerNetwork;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -16,8 +15,8 @@ import java.util.zip.CRC32C;
  *   sender (8) | Raft term (8) | offset (8) | size of the body (8) | bytes | checksum (4)
  * </pre>
  *
- * The checksum covers the cluster, the group and all parts so far. In protocol 2 a part has none. Either way a damaged
- * file never arrives whole, because the {@link SnapshotReader} withholds its last part.
+ * The checksum covers the cluster, the group and all parts so far. A damaged file never arrives whole, because the
+ * {@link SnapshotReader} withholds its last part.
  *
  * <p>The file is read on the executor, which runs one task at a time.
  *
@@ -56,9 +55,8 @@ final class SnapshotSender {
      * fails with the exception of the {@link SnapshotReader}.
      */
     CompletableFuture<Void> send(long member, long term) {
-        boolean checked = network.versionWith(member) >= PeerVersions.V3;
         return CompletableFuture.supplyAsync(this::open, executor)
-                .thenCompose(file -> new Transfer(member, term, checked, file)
+                .thenCompose(file -> new Transfer(member, term, file)
                         .sendRest()
                         .whenCompleteAsync((sent, failure) -> file.close(), executor));
     }
@@ -70,14 +68,12 @@ final class SnapshotSender {
     private final class Transfer {
         private final long member;
         private final long term;
-        private final boolean checked;
         private final SnapshotReader file;
         private final CRC32C checksum = files.owner().checksum();
 
-        Transfer(long member, long term, boolean checked, SnapshotReader file) {
+        Transfer(long member, long term, SnapshotReader file) {
             this.member = member;
             this.term = term;
-            this.checked = checked;
             this.file = file;
         }
 
@@ -108,23 +104,21 @@ final class SnapshotSender {
             return network.call(
                     member,
                     files.owner().group(),
-                    checked ? PeerMessages.CHECKED_SNAPSHOT_PART : PeerMessages.SNAPSHOT_PART,
+                    PeerMessages.SNAPSHOT_PART,
                     part,
                     file.remaining() == 0 ? LAST_PART_MILLIS_MAX : PART_MILLIS_MAX);
         }
 
         private byte[] readPart() {
             int end = HEADER_BYTES + (int) Math.min(partBytes, file.remaining());
-            ByteBuffer part = ByteBuffer.allocate(end + (checked ? Integer.BYTES : 0))
+            ByteBuffer part = ByteBuffer.allocate(end + Integer.BYTES)
                     .putLong(self)
                     .putLong(term)
                     .putLong(file.bodyBytes() - file.remaining())
                     .putLong(file.bodyBytes());
             file.read(part.limit(end));
-            if (checked) {
-                checksum.update(part.array(), 0, end);
-                part.limit(part.capacity()).putInt((int) checksum.getValue());
-            }
+            checksum.update(part.array(), 0, end);
+            part.limit(part.capacity()).putInt((int) checksum.getValue());
             return part.array();
         }
     }

@@ -9,7 +9,6 @@ import io.mandate.server.raft.codec.EntryCodec;
 import io.mandate.server.raft.codec.LogEntries;
 import io.mandate.server.raft.snapshot.SnapshotFiles.Loaded;
 import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -87,6 +86,6 @@ public final class StartingSnapshot {
 
     private boolean logContinues(StoredSnapshot stored) {
         Position last = stored.snapshot().last();
-        return LogEntries.continues(log, group, last, PeerVersions.SUPPORTED, files.dataDirectory());
+        return LogEntries.continues(log, group, last, files.dataDirectory());
     }
 }

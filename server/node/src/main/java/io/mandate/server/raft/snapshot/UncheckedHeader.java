@@ -7,21 +7,14 @@ import io.mandate.raft.Position;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.codec.EntryCodec;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.util.Optional;
 
 /**
- * Detects damage in a snapshot header that has no checksum, as in data directories of format 5 and transfers in peer
- * protocol 2. It checks the header's index, term and configuration for consistency with the snapshot's keyspace, the
- * log and the sender's term. The methods throw if they find a contradiction.
- *
- * <p>Two kinds of damage go unnoticed: a changed peer URL, if the log no longer has the configuration, and, in a
- * transfer in protocol 2, an index that is too large by up to a few dozen.
+ * Detects damage in a snapshot header that has no checksum, as in data directories of format 5. It checks the header's
+ * index, term and configuration for consistency with the snapshot's keyspace and the log. The methods throw if they
+ * find a contradiction. A changed peer URL goes unnoticed if the log no longer has the configuration.
  */
 final class UncheckedHeader {
-    /** An upper bound for the number of configuration entries in a row, without a request between them. */
-    private static final int CONFIGURATIONS_MAX = 2 * Configuration.MEMBERS_MAX;
-
     private UncheckedHeader() {}
 
     /**
@@ -43,20 +36,6 @@ final class UncheckedHeader {
                     && !members.removed().contains(member)) {
                 throw SnapshotReader.damaged(stored.file(), "it has the unknown member " + Long.toHexString(member));
             }
-        }
-    }
-
-    /**
-     * Checks a received snapshot, which has no file name to confirm its index. After the last request there can be only
-     * one start entry for each term, and a few configurations.
-     */
-    static void requireFitsSender(StoredSnapshot stored, Keyspace content, long senderTerm) {
-        Position last = stored.snapshot().last();
-        if (last.term() > senderTerm) {
-            throw contradicted(stored, "its sender is in term " + senderTerm);
-        }
-        if (last.index() - content.appliedIndex() > last.term() - content.appliedTerm() + CONFIGURATIONS_MAX) {
-            throw contradicted(stored, "its requests with " + lastApplied(content));
         }
     }
 
@@ -92,7 +71,7 @@ final class UncheckedHeader {
     }
 
     private static Optional<Entry> entry(SegmentLog log, int group, long index) {
-        return log.read(group, index).map(entry -> EntryCodec.read(index, entry, PeerVersions.SUPPORTED));
+        return log.read(group, index).map(entry -> EntryCodec.read(index, entry));
     }
 
     private static String lastApplied(Keyspace content) {

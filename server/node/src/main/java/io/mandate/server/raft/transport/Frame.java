@@ -48,7 +48,7 @@ final class Frame {
 
     /**
      * A probe, sent by the accepting node, of whether the process that made this connection still runs. That process
-     * answers with the same frame. It needs protocol 3.
+     * answers with the same frame.
      */
     static final byte KIND_PRESENT = 9;
 
@@ -112,17 +112,10 @@ final class Frame {
                 .writeBytes(payload);
     }
 
-    /**
-     * Creates a hello for a node whose versions are not known yet. It has a checksum if this node speaks protocol 3.
-     */
+    /** Creates a sealed hello, with the highest version in the place of the call id. */
     static ByteBuf hello(ByteBufAllocator allocator, byte kind, PeerHello hello) {
-        return hello(allocator, kind, hello, hello.versions().highest() >= PeerVersions.V3);
-    }
-
-    /** Creates a hello, with the highest version in the place of the call id. */
-    static ByteBuf hello(ByteBufAllocator allocator, byte kind, PeerHello hello, boolean sealed) {
         ByteBuf frame = begin(allocator, kind, 0, hello.versions().highest(), hello.bytes());
         hello.write(frame);
-        return sealed ? FrameChecksums.sealed(frame) : frame;
+        return FrameChecksums.sealed(frame);
     }
 }

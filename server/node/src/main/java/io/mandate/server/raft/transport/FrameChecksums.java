@@ -7,7 +7,7 @@ import io.netty.channel.ChannelPromise;
 import java.util.zip.CRC32C;
 
 /**
- * The CRC32C of frames, from protocol 3 on. As a handler, it adds them to the frames of one connection.
+ * The CRC32C of frames. As a handler, it adds them to the frames of one connection.
  *
  * <p>After the handshake each frame is preceded by two checksums:
  *
@@ -17,9 +17,10 @@ import java.util.zip.CRC32C;
  *
  * The first lets the receiver refuse a damaged length before it waits for so many bytes.
  *
- * <p>The first frame in each direction must be readable by a node of protocol 2, which ignores its type and what
- * follows a hello. So it is <em>sealed</em>: its type is {@link #SEALED}, and its last four bytes are the checksum of
- * those before. A request to join ends with a URL of any length, and has its checksum in the call id instead.
+ * <p>The first frame in each direction has no such prefix, so that nodes of any two versions can tell each other why
+ * they part. It is <em>sealed</em> instead: its type is {@link #SEALED}, and its last four bytes are the checksum of
+ * those before. A request to join ends with a URL of any length, and has its checksum in the call id. Only an
+ * {@linkplain PeerHello#isObsolete obsolete} node, and the refusal that it gets, lack the seal.
  */
 final class FrameChecksums extends ChannelOutboundHandlerAdapter {
     static final int PREFIX_BYTES = 2 * Integer.BYTES;
@@ -40,11 +41,6 @@ final class FrameChecksums extends ChannelOutboundHandlerAdapter {
         DamageException(String what) {
             super(what + " does not match its checksum", null, false, false);
         }
-    }
-
-    /** Whether a connection uses checksums, which it does if both nodes speak protocol 3. */
-    static boolean areUsed(PeerVersions own, long highestOfOther) {
-        return own.highest() >= PeerVersions.V3 && highestOfOther >= PeerVersions.V3;
     }
 
     @Override
@@ -100,12 +96,9 @@ final class FrameChecksums extends ChannelOutboundHandlerAdapter {
         return added;
     }
 
-    /**
-     * Throws if a hello is not sealed although both nodes speak protocol 3, because its type was then damaged in
-     * transit.
-     */
-    static void requireSealed(int type, PeerVersions own, long highestOfOther) {
-        if (type != SEALED && areUsed(own, highestOfOther)) {
+    /** Throws if a hello is not sealed although its sender is not obsolete: its type was damaged in transit. */
+    static void requireSealed(int type, long highestOfOther) {
+        if (type != SEALED && !PeerHello.isObsolete(highestOfOther)) {
             throw new DamageException("the type of a hello");
         }
     }

@@ -13,7 +13,6 @@ final class FrameDecoder extends ByteToMessageDecoder {
     private final FrameChecksums checksums = new FrameChecksums();
     private int bytesMax;
     private boolean first = true;
-    private int prefixBytes;
     private boolean refused;
 
     FrameDecoder() {
@@ -25,18 +24,20 @@ final class FrameDecoder extends ByteToMessageDecoder {
         this.bytesMax = firstBytesMax;
     }
 
-    /** @param withChecksums whether the frames after the handshake have them */
-    void handshakeDone(boolean withChecksums) {
+    void handshakeDone() {
         bytesMax = Frame.BYTES_MAX;
         first = false;
-        prefixBytes = withChecksums ? FrameChecksums.PREFIX_BYTES : 0;
+    }
+
+    private int prefixBytes() {
+        return first ? 0 : FrameChecksums.PREFIX_BYTES;
     }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> frames) {
         if (refused) {
             bytes.skipBytes(bytes.readableBytes());
-        } else if (bytes.readableBytes() >= prefixBytes + Frame.LENGTH_BYTES) {
+        } else if (bytes.readableBytes() >= prefixBytes() + Frame.LENGTH_BYTES) {
             refused = true; // if the next line throws
             decodeFrame(bytes, frames);
             refused = false;
@@ -45,7 +46,8 @@ final class FrameDecoder extends ByteToMessageDecoder {
 
     private void decodeFrame(ByteBuf bytes, List<Object> frames) {
         int start = bytes.readerIndex();
-        if (prefixBytes > 0) {
+        int prefixBytes = prefixBytes();
+        if (!first) {
             checksums.requireSoundLength(bytes, start);
         }
         long length = bytes.getUnsignedInt(start + prefixBytes);
@@ -57,7 +59,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         if (bytes.readableBytes() < prefixBytes + frameBytes) {
             return;
         }
-        if (prefixBytes > 0) {
+        if (!first) {
             checksums.requireSoundFrame(bytes, start, frameBytes);
         }
         int sealBytes = first ? checksums.unseal(bytes, start, frameBytes) : 0;

@@ -32,6 +32,17 @@ public record PeerHello(
     /** "MNDT": identifies a Mandate node. */
     private static final int MAGIC = 0x4d4e4454;
 
+    /**
+     * The highest version of an <em>obsolete</em> node, which is upgraded by stopping its whole cluster. The nodes of
+     * data directory format 3 name 0.
+     */
+    private static final int OBSOLETE_VERSION_MAX = 2;
+
+    /** What an obsolete node is told, after the words that name it. */
+    static final String OBSOLETE = " speaks peer protocol " + OBSOLETE_VERSION_MAX + " or an older one, which this"
+            + " release does not speak: stop all nodes, and start each with the new release on its own data directory,"
+            + " which is then upgraded";
+
     public PeerHello {
         if (peerUrl.getBytes(StandardCharsets.UTF_8).length > URL_BYTES_MAX) {
             throw new IllegalArgumentException(
@@ -51,10 +62,15 @@ public record PeerHello(
         out.writeByte(url.length).writeBytes(url);
     }
 
+    /** Whether a hello with this highest version is from an obsolete node. Its hello has no checksum. */
+    static boolean isObsolete(long highest) {
+        return highest >= 0 && highest <= OBSOLETE_VERSION_MAX;
+    }
+
     /**
      * Reads a hello.
      *
-     * @param highest the highest version that the other node speaks, 0 from a node of 0.0.1
+     * @param highest the highest version that the other node speaks
      * @throws TransportException if the bytes are not a hello
      * @throws VersionsApartException if the nodes have no common version
      */
@@ -63,11 +79,9 @@ public record PeerHello(
             throw new TransportException("the connection does not begin with a hello of a Mandate node");
         }
         int lowest = in.readUnsignedShort();
-        if (highest == 0) {
-            // The node runs release 0.0.1. Its hello looks like one of version 2, but its messages and its log are
-            // incompatible.
+        if (isObsolete(highest)) {
             in.skipBytes(Long.BYTES);
-            throw VersionsApartException.ofUnmigrated(in.readLong());
+            throw VersionsApartException.ofObsolete(in.readLong());
         }
         PeerVersions versions;
         try {
@@ -115,12 +129,8 @@ public record PeerHello(
             this.member = member;
         }
 
-        static VersionsApartException ofUnmigrated(long member) {
-            return new VersionsApartException(
-                    member,
-                    "member " + Long.toHexString(member) + " runs release 0.0.1 or an older one, whose peer protocol no"
-                            + " later release speaks: stop all nodes, and start each with the new release on its own"
-                            + " data directory, which is then migrated");
+        static VersionsApartException ofObsolete(long member) {
+            return new VersionsApartException(member, "member " + Long.toHexString(member) + OBSOLETE);
         }
 
         /** The member id of the other node; 0 if it could not be read from the hello. */

@@ -143,13 +143,6 @@ final class PeerLink {
         return channel != null && channel.isActive();
     }
 
-    /** The protocol versions that the other node announced in the last handshake; null if there was none. */
-    @Nullable
-    PeerVersions versions() {
-        PeerHello hello = reached;
-        return hello == null ? null : hello.versions();
-    }
-
     /** Whether the connection leads to a process with this hello. */
     boolean reaches(PeerHello process) {
         return isConnected() && process.equals(reached);
@@ -350,7 +343,7 @@ final class PeerLink {
             long id = frame.readLong();
             if (kind == Frame.KIND_WELCOME && !welcomed) {
                 welcomed = true;
-                FrameChecksums.requireSealed(type, endpoint.hello().versions(), id);
+                FrameChecksums.requireSealed(type, id);
                 welcome(context.channel(), frame, id);
             } else if (kind == Frame.KIND_REFUSED && !welcomed) {
                 String reason = Frame.text(frame);
@@ -388,11 +381,8 @@ final class PeerLink {
                 return;
             }
             // The other node may send at once, while this one still validates it.
-            boolean checksums = FrameChecksums.areUsed(endpoint.hello().versions(), highest);
-            decoder.handshakeDone(checksums);
-            if (checksums) {
-                channel.pipeline().addLast(new FrameChecksums());
-            }
+            decoder.handshakeDone();
+            channel.pipeline().addLast(new FrameChecksums());
             endpoint.validate(hello)
                     .whenComplete((rejection, failure) -> channel.eventLoop().execute(() -> {
                         if (failure != null) {

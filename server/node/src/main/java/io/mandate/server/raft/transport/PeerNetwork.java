@@ -43,17 +43,6 @@ public interface PeerNetwork {
     int connected();
 
     /**
-     * Returns the highest version that this node and all others speak, as far as is known: the lowest version of this
-     * node until the handshake with each of them. Data that others may have to read later must not use a higher one.
-     */
-    int commonVersion();
-
-    /** As {@link #commonVersion}, for data that only this node and the given member read. */
-    default int versionWith(long member) {
-        return commonVersion();
-    }
-
-    /**
      * Ends the connections with all but these members, and connects to those that are new. Must be called on the event
      * loop.
      *

@@ -152,10 +152,7 @@ final class PeerPort {
                 .forEach(Channel::close);
     }
 
-    /**
-     * Returns the existing connections with the same member id and disk as a hello. Connections in protocol 2 are left
-     * out, because they cannot answer the probe of whether they are in use.
-     */
+    /** Returns the existing connections with the same member id and disk as a hello. */
     private List<Channel> rivalsOf(PeerHello hello) {
         return members.entrySet().stream()
                 .filter(connection -> connection.getValue().isOf(hello))
@@ -176,8 +173,8 @@ final class PeerPort {
         private final FrameDecoder decoder;
         private boolean handshakeStarted;
 
-        /** Whether the other node's first frame has shown that it knows checksums. */
-        private boolean checksums;
+        /** Whether the other node's first frame is sealed, so that it expects a seal on the answer. */
+        private boolean sealed;
 
         /** The member that is connected, 0 before the handshake. */
         private long member;
@@ -226,12 +223,12 @@ final class PeerPort {
             long id = frame.readLong();
             if (kind == Frame.KIND_HELLO && !handshakeStarted) {
                 handshakeStarted = true;
-                FrameChecksums.requireSealed(type, endpoint.hello().versions(), id);
-                checksums = FrameChecksums.areUsed(endpoint.hello().versions(), id);
+                FrameChecksums.requireSealed(type, id);
+                sealed = type == FrameChecksums.SEALED;
                 handshake(context, frame, id);
             } else if (kind == Frame.KIND_JOIN && !handshakeStarted) {
                 handshakeStarted = true;
-                checksums = type == FrameChecksums.SEALED;
+                sealed = type == FrameChecksums.SEALED;
                 join(context, frame);
             } else if (member != 0 && kind == Frame.KIND_MESSAGES) {
                 endpoint.received(member, frame);
@@ -265,6 +262,11 @@ final class PeerPort {
 
         private void join(ChannelHandlerContext context, ByteBuf frame) {
             requireCertified(context, null);
+            if (!sealed) {
+                // The cluster would give the node a member's place, and then refuse its hello.
+                reject(context, 0, "the node that asks to join" + PeerHello.OBSOLETE);
+                return;
+            }
             byte[] request = new byte[frame.readableBytes()];
             frame.readBytes(request);
             endpoint.join(request)
@@ -280,7 +282,7 @@ final class PeerPort {
         }
 
         private ByteBuf first(ByteBuf frame) {
-            return checksums ? FrameChecksums.sealed(frame) : frame;
+            return sealed ? FrameChecksums.sealed(frame) : frame;
         }
 
         private void handshake(ChannelHandlerContext context, ByteBuf frame, long highest) {
@@ -294,9 +296,8 @@ final class PeerPort {
                 String reason = String.valueOf(apart.getMessage());
                 reject(context, apart.member(), reason);
                 if (apart.member() != 0) {
-                    // A node of release 0.0.1 closes this node's connections without a reason, so the refusal is
-                    // reported here. A node with an empty disk must still learn that the cluster exists, or it would
-                    // bootstrap another one.
+                    // An obsolete node may close this node's connections without a reason, so the refusal is reported
+                    // here. A node with an empty disk must learn that the cluster exists, or it would bootstrap another.
                     endpoint.notifyListeners(listener -> listener.refused(apart.member(), reason));
                 }
             }
@@ -307,9 +308,7 @@ final class PeerPort {
             return own != null
                     && own.clusterId() == other.clusterId()
                     && own.memberId() == other.memberId()
-                    && own.incarnation().equals(other.incarnation())
-                    && own.versions().highest() >= PeerVersions.V3
-                    && endpoint.hello().versions().highest() >= PeerVersions.V3;
+                    && own.incarnation().equals(other.incarnation());
         }
 
         /** Asks whether a process still uses this connection. Completes on the event loop. */
@@ -362,17 +361,15 @@ final class PeerPort {
                             String reason = failure != null ? String.valueOf(failure.getMessage()) : rejection.get();
                             reject(context, hello.memberId(), reason);
                         } else {
-                            decoder.handshakeDone(checksums);
+                            decoder.handshakeDone();
                             member = hello.memberId();
                             accepted = hello;
                             rivalsOf(hello).forEach(rival -> replace(rival, hello));
                             members.put(context.channel(), this);
                             context.channel().closeFuture().addListener(closed -> members.remove(context.channel()));
                             context.writeAndFlush(
-                                    Frame.hello(context.alloc(), Frame.KIND_WELCOME, endpoint.hello(), checksums));
-                            if (checksums) {
-                                context.pipeline().addLast(new FrameChecksums());
-                            }
+                                    Frame.hello(context.alloc(), Frame.KIND_WELCOME, endpoint.hello()));
+                            context.pipeline().addLast(new FrameChecksums());
                             context.channel().config().setAutoRead(true);
                         }
                     }));

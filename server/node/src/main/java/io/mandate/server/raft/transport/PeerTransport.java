@@ -146,25 +146,6 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         return (int) links.values().stream().filter(PeerLink::isConnected).count();
     }
 
-    @Override
-    public int commonVersion() {
-        int common = endpoint.hello().versions().highest();
-        for (PeerLink link : links.values()) {
-            PeerVersions known = link.versions();
-            common =
-                    Math.min(common, known == null ? endpoint.hello().versions().lowest() : known.highest());
-        }
-        return common;
-    }
-
-    @Override
-    public int versionWith(long member) {
-        PeerVersions own = endpoint.hello().versions();
-        PeerLink link = links.get(member);
-        PeerVersions known = link == null ? null : link.versions();
-        return known == null ? own.lowest() : Math.min(own.highest(), known.highest());
-    }
-
     /** Adds a listener. Calls do not overlap, and are in the order of the events. */
     public void addListener(PeerListener listener) {
         endpoint.addListener(listener);

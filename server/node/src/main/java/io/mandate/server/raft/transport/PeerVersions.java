@@ -8,14 +8,11 @@ package io.mandate.server.raft.transport;
  * @param highest not below {@code lowest}
  */
 public record PeerVersions(int lowest, int highest) {
-    /** The first released version. */
-    public static final int V2 = 2;
-
-    /** What this version adds is listed in UPGRADING.md. */
-    public static final int V3 = 3;
-
-    /** The versions of this release. */
-    public static final PeerVersions SUPPORTED = new PeerVersions(V2, V3);
+    /**
+     * The versions of this release. A release that adds a version must go on speaking the one before, and may put
+     * nothing new into the log until the hello of every member has named the new one.
+     */
+    public static final PeerVersions SUPPORTED = new PeerVersions(3, 3);
 
     /** Versions have two bytes on the wire. */
     private static final int VERSION_MAX = 0xffff;

@@ -10,17 +10,15 @@ import org.junit.jupiter.api.Test;
 
 class RevisionRaiseTest {
     @Test
-    void nothingIsProposedThatAMemberCannotRead() {
-        assertThatThrownBy(() -> RevisionRaise.of("7", false, 0)).hasMessageContaining("older release");
-        assertThat(RevisionRaise.of("7", true, 9)).isEqualTo(new Command.RaiseRevision(7, 9));
+    void theCommandHasTheNumberAndTheTime() {
+        assertThat(RevisionRaise.of("7", 9)).isEqualTo(new Command.RaiseRevision(7, 9));
     }
 
     @Test
     void aNumberOutOfBoundsAndAClockThatIsDecadesAheadAreRefused() {
         for (String wrong : List.of("", "-1", "x", "9".repeat(19), Long.toString(RevisionClock.ABOVE_MAX + 1))) {
-            assertThatThrownBy(() -> RevisionRaise.of(wrong, true, 0)).hasMessageContaining("is not a number from 0");
+            assertThatThrownBy(() -> RevisionRaise.of(wrong, 0)).hasMessageContaining("is not a number from 0");
         }
-        assertThatThrownBy(() -> RevisionRaise.of("7", true, 4_000_000_000_000_000L))
-                .hasMessageContaining("set the clock");
+        assertThatThrownBy(() -> RevisionRaise.of("7", 4_000_000_000_000_000L)).hasMessageContaining("set the clock");
     }
 }

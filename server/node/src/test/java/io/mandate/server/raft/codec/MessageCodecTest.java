@@ -8,7 +8,6 @@ import io.mandate.raft.Entry;
 import io.mandate.raft.Message;
 import io.mandate.raft.Position;
 import io.mandate.raft.TermStart;
-import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -44,7 +43,7 @@ class MessageCodecTest {
             new Message.RecoveryResponse(FROM, TO, TERM, -77, new Position(11, 5)));
 
     private static Message read(ByteBuf bytes) {
-        return MessageCodec.read(FROM, TO, bytes, PeerVersions.SUPPORTED);
+        return MessageCodec.read(FROM, TO, bytes);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.mandate.server.raft.host;
 
-import static io.mandate.server.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.keyspace.api.AnswerBound;
@@ -10,7 +9,6 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.raft.group.RaftReplica;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -28,8 +26,6 @@ class BoundedAnswersTest {
     void aFollowersBoundRefusesAWriteOnAllMembersAlsoWhenTheyReplayIt() {
         try (TestCluster cluster = new TestCluster(directory, 3, 1_000_000).startAll()) {
             List<Long> members = List.of(1L, 2L, 3L);
-            members.forEach(
-                    member -> eventually("version 3", () -> cluster.host(member).commonVersion() == PeerVersions.V3));
             cluster.put(0, "k", "v");
             Request delete = Request.of(new TxnOperation.DeleteRange(KeyRange.ALL, true));
             int bytes = AnswerSize.KEY_VALUE_BYTES + 2;

@@ -74,7 +74,7 @@ class HostilePeerTest {
                         hostile,
                         leader,
                         PeerMessages.FORWARDED_REQUESTS,
-                        TestBatches.of(9, "k").entry());
+                        TestBatches.ofALaterFormat().entry());
                 for (int round = 0; round < 20; round++) {
                     byte[] nonsense = new byte[random.nextInt(64)];
                     random.nextBytes(nonsense);

@@ -6,8 +6,14 @@ import static io.mandate.server.raft.host.TestCluster.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.raft.Entry;
+import io.mandate.server.log.LogBatch;
+import io.mandate.server.log.SegmentLog;
+import io.mandate.server.log.SegmentLogOptions;
 import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.codec.EntryCodec;
 import io.mandate.server.raft.group.RaftReplica;
+import io.mandate.server.raft.proposal.TestBatches;
 import io.mandate.server.raft.transport.PeerVersions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,16 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A cluster of two releases: the current one, and one that speaks one version more. The steps are those of
- * docs/server/upgrades.md.
- */
+/** A cluster whose members name different versions of the peer protocol in their hellos. */
 @Tag("integration")
 @Timeout(180)
 class RollingUpgradeTest {
-    private static final PeerVersions CURRENT = new PeerVersions(2, 2);
-    private static final PeerVersions NEXT = new PeerVersions(2, 3);
-    private static final PeerVersions MUCH_LATER = new PeerVersions(3, 4);
+    private static final PeerVersions CURRENT = PeerVersions.SUPPORTED;
+    private static final PeerVersions NEXT = new PeerVersions(3, 4);
+    private static final PeerVersions MUCH_LATER = new PeerVersions(4, 5);
     private static final List<Long> MEMBERS = List.of(1L, 2L, 3L);
 
     @TempDir
@@ -62,14 +65,7 @@ class RollingUpgradeTest {
         for (int done = 0; done < order.size(); done++) {
             restart(cluster, order.get(done), NEXT);
             assertAllServe(cluster, "upgraded " + (done + 1) + " ");
-            if (done < order.size() - 1) {
-                MEMBERS.forEach(member -> assertThat(cluster.host(member).commonVersion())
-                        .as("while one member speaks only version 2")
-                        .isEqualTo(2));
-            }
         }
-        MEMBERS.forEach(member -> eventually(
-                "the version that all speak", () -> cluster.host(member).commonVersion() == 3));
         assertAllServe(cluster, "all ");
     }
 
@@ -87,7 +83,7 @@ class RollingUpgradeTest {
     }
 
     @Test
-    void aDowngradeIsPossibleUntilAllSpeakTheNewVersion() {
+    void aNodeGoesBackToTheCurrentVersion() {
         try (TestCluster cluster = new TestCluster(directory, 3, 1_000_000)) {
             startAll(cluster, CURRENT);
             long one = TestCluster.id(cluster.follower());
@@ -99,19 +95,19 @@ class RollingUpgradeTest {
     }
 
     @Test
-    void theOlderReleaseStopsWithTheCauseOnceAllSpeakTheNewVersion() throws Exception {
-        try (TestCluster cluster = new TestCluster(directory, 3, 1_000_000)) {
-            startAll(cluster, CURRENT);
-            upgrade(cluster);
-            long one = TestCluster.id(cluster.follower());
-            cluster.stop(one);
-            cluster.put(0, "while it was down", "1");
-            assertThatThrownBy(() -> cluster.start(one, CURRENT))
+    void aNodeStopsWithTheCauseIfItsLogHasABatchOfALaterRelease() {
+        try (TestCluster cluster = new TestCluster(directory, 1, 1_000_000).startAll()) {
+            cluster.put(0, "k", "v");
+            cluster.stop(1);
+            Path logDirectory = cluster.options(1, false).dataDirectory().resolve("log");
+            try (SegmentLog log = SegmentLog.open(logDirectory, SegmentLogOptions.forGroups(1, false))) {
+                long term = EntryCodec.readHardState(log.note(0)).term();
+                Entry later = new Entry(log.lastIndex(0) + 1, term, TestBatches.ofALaterFormat());
+                log.write(new LogBatch().append(0, later.index(), List.of(EntryCodec.write(later))));
+            }
+            assertThatThrownBy(() -> cluster.start(1, CURRENT))
                     .isInstanceOf(IdentityException.class)
-                    .hasMessageContainingAll("format 2", "run the release that wrote it, or a newer one");
-            assertThat(cluster.put(0, "others", "continue").revision()).isPositive();
-            cluster.start(one, NEXT);
-            assertThat(read(cluster.get(one), "others")).isEqualTo("continue");
+                    .hasMessageContainingAll("format 3", "run the release that wrote it, or a newer one");
         }
     }
 
@@ -123,7 +119,7 @@ class RollingUpgradeTest {
             cluster.put(0, "a", "1");
             assertThatThrownBy(() -> cluster.start(3, MUCH_LATER))
                     .isInstanceOf(IdentityException.class)
-                    .hasMessageContainingAll("3 to 4", "speaks 2", "consecutive releases");
+                    .hasMessageContainingAll("4 to 5", "speaks 3", "consecutive releases");
             assertThat(read(cluster.leader(), "a")).isEqualTo("1");
             cluster.start(3, CURRENT);
             assertAllServe(cluster, "three ");

@@ -18,7 +18,6 @@ import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.proposal.RequestBatch;
 import io.mandate.server.raft.transport.PeerNetwork;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -71,7 +70,6 @@ record StoredState(List<Map<String, String>> smallFiles, List<StoredState.Group>
             int groups = options.settings().groups();
             RaftDriver driver = RaftDriver.create(
                     options,
-                    PeerVersions.SUPPORTED,
                     STANDING,
                     network,
                     Runnable::run,
@@ -97,10 +95,9 @@ record StoredState(List<Map<String, String>> smallFiles, List<StoredState.Group>
         Position[] last = {new Position(keyspace.appliedIndex(), keyspace.appliedTerm())};
         List<Logged> entries = new ArrayList<>();
         long first = group.replica().status().appliedIndex() + 1;
-        new LogEntries(log, group.number(), first, PeerVersions.SUPPORTED).forEachRemaining(entry -> {
+        new LogEntries(log, group.number(), first).forEachRemaining(entry -> {
             if (entry.content() instanceof RequestBatch batch) {
-                batch.requests(PeerVersions.SUPPORTED)
-                        .forEach(request -> keyspace.apply(entry.index(), entry.term(), request));
+                batch.requests().forEach(request -> keyspace.apply(entry.index(), entry.term(), request));
             }
             last[0] = new Position(entry.index(), entry.term());
             entries.add(new Logged(entry.index(), Arrays.hashCode(EntryCodec.write(entry))));

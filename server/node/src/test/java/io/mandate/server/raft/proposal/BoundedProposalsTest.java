@@ -1,16 +1,13 @@
 package io.mandate.server.raft.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.AnswerBound;
 import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyValue;
-import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Outcome.Refused.Reason;
 import io.mandate.keyspace.api.Request;
@@ -20,7 +17,6 @@ import io.mandate.raft.Position;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicationException;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -34,20 +30,19 @@ class BoundedProposalsTest {
 
     private final MemoryBudget memory = MemoryBudget.ofHeap(64L << 20);
     private final ProposalQueue queue = new ProposalQueue(RaftSettings.DEFAULT, memory, () -> 0);
-    private final Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
 
     private CompletableFuture<Outcome> propose(Request request) {
         return queue.propose(request, RequestCodec.size(request));
     }
 
-    private RequestBatch next(int version) {
-        return queue.next(version, keyspace).orElseThrow();
+    private RequestBatch next() {
+        return queue.next().orElseThrow();
     }
 
     @Test
     void aRequestHasGivenBackItsRoomWhenItsCallerIsAnswered() {
         CompletableFuture<Integer> pendingThen = propose(Request.of(DELETE_ALL)).thenApply(answer -> queue.pending());
-        next(PeerVersions.V3).proposals().get(0).complete(new Outcome.Done(2));
+        next().proposals().get(0).complete(new Outcome.Done(2));
         assertThat(pendingThen).isCompletedWithValue(0);
     }
 
@@ -58,25 +53,12 @@ class BoundedProposalsTest {
                 .toList();
         requests.forEach(this::propose);
 
-        RequestBatch stored = RequestBatch.ofEntry(next(PeerVersions.V3).entry());
+        RequestBatch stored = RequestBatch.ofEntry(next().entry());
 
-        assertThat(stored.requests(PeerVersions.SUPPORTED)).isEqualTo(requests);
+        assertThat(stored.requests()).isEqualTo(requests);
         assertThat(stored.rules(0))
                 .isEqualTo(new AnswerRules(
                         queue.limits().writeBytesMax(), queue.limits().keptBytesMax(), true, false));
-    }
-
-    @Test
-    void anEntryWithoutBoundsGetsNoRequestWhoseAnswerWouldBeTooLarge() {
-        keyspace.apply(1, 1, TestBatches.put("k").request);
-        CompletableFuture<Outcome> large = propose(Request.of(DELETE_ALL).with(new AnswerBound(1, false)));
-        propose(Request.of(DELETE_ALL));
-
-        RequestBatch batch = next(PeerVersions.V2);
-
-        assertThat(large).isCompletedWithValue(new Outcome.Refused(2, Reason.ANSWER_TOO_LARGE));
-        assertThat(batch.proposals()).hasSize(1);
-        assertThat(batch.rules(9)).isEqualTo(AnswerRules.local(9, true));
     }
 
     @Test
@@ -86,7 +68,7 @@ class BoundedProposalsTest {
             propose(Request.of(DELETE_ALL).with(half));
         }
 
-        assertThat(next(PeerVersions.V3).proposals()).hasSize(2);
+        assertThat(next().proposals()).hasSize(2);
     }
 
     @Test
@@ -96,20 +78,20 @@ class BoundedProposalsTest {
             for (int i = 0; i < RequestBatch.REQUESTS_MAX; i++) {
                 propose(Request.of(heavy));
             }
-            RequestBatch admitted = next(PeerVersions.V3);
+            RequestBatch admitted = next();
             assertThat(admitted.proposals()).hasSizeBetween(2, RequestBatch.REQUESTS_MAX / 2);
             ProposalQueue.fail(admitted, ReplicationException.stopping());
         }
     }
 
     /** The outcomes of three requests as their follower reads them: two answers of which one fits, and a refusal. */
-    private static List<Proposal> returned(boolean knowsBounds) {
+    private static List<Proposal> returned() {
         Outcome large = new Outcome.Written(2, new KeyValue(Bytes.ZERO, Bytes.owning(new byte[10_000]), 1, 1, 1, 0));
         List<Proposal> applied = Stream.of("a", "b", "c").map(TestBatches::put).toList();
         applied.get(0).complete(large);
         applied.get(1).complete(large);
         applied.get(2).complete(new Outcome.Refused(2, Reason.ANSWER_TOO_LARGE));
-        byte[] response = OutcomesCodec.write(applied, Position.ZERO, 15_000, knowsBounds);
+        byte[] response = OutcomesCodec.write(applied, Position.ZERO, 15_000);
 
         List<Proposal> forwarded =
                 Stream.of("a", "b", "c").map(TestBatches::put).toList();
@@ -121,13 +103,9 @@ class BoundedProposalsTest {
 
     @Test
     void answersBeyondTheBoundOfAResponseAreLost() {
-        assertThat(returned(true).get(1).outcome).isCompletedWithValue(new Outcome.Refused(2, Reason.ANSWER_LOST));
-    }
+        List<Proposal> forwarded = returned();
 
-    @Test
-    void anOlderReleaseGetsFailuresThatItKnowsAndThatTellWhetherTheRequestWasApplied() {
-        assertThat(returned(false).subList(1, 3))
-                .extracting(proposal -> ReplicationException.kindOf(catchThrowable(proposal.outcome::join)))
-                .containsExactly(ReplicationException.Kind.TIMED_OUT, ReplicationException.Kind.REQUEST_TOO_LARGE);
+        assertThat(forwarded.get(1).outcome).isCompletedWithValue(new Outcome.Refused(2, Reason.ANSWER_LOST));
+        assertThat(forwarded.get(2).outcome).isCompletedWithValue(new Outcome.Refused(2, Reason.ANSWER_TOO_LARGE));
     }
 }

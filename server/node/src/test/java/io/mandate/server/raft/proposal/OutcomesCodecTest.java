@@ -27,7 +27,7 @@ class OutcomesCodecTest {
         done.get(0).complete(new Outcome.Written(7, null));
         done.get(1).fail(new ReplicationException(ReplicationException.Kind.TOO_MANY_REQUESTS, "full"));
         done.get(2).complete(new Outcome.Written(8, null));
-        byte[] response = OutcomesCodec.write(done, APPLIED, 1 << 20, true);
+        byte[] response = OutcomesCodec.write(done, APPLIED, 1 << 20);
         return Arrays.copyOfRange(response, 1, response.length); // after the state
     }
 
@@ -57,16 +57,6 @@ class OutcomesCodecTest {
                 .isEqualTo(APPLIED);
         assertThat(proposals.get(0).outcome).isNotDone();
         assertThat(proposals.get(1).outcome).isCompletedExceptionally();
-    }
-
-    @Test
-    void theResponseOfAReleasedLeaderNamesNoEntry() {
-        byte[] response = response();
-        LeaderOutcomes read =
-                OutcomesCodec.read(ByteBuffer.wrap(response, 0, response.length - POSITION_BYTES), proposals);
-        assertThat(read.applied()).isEqualTo(Position.ZERO);
-        read.complete();
-        assertThat(proposals.get(2).outcome).isCompletedWithValue(new Outcome.Written(8, null));
     }
 
     @Test

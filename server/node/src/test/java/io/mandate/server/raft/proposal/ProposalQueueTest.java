@@ -3,10 +3,8 @@ package io.mandate.server.raft.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
-import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
@@ -16,7 +14,6 @@ import io.mandate.server.meter.Labels;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicationException;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,9 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class ProposalQueueTest {
     private static final int REQUEST_BYTES_MAX = 3 << 19;
-    private static final int VERSION = PeerVersions.SUPPORTED.highest();
 
-    private final Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
     private final ProposalQueue queue = new ProposalQueue(
             new RaftSettings(1, 100, 300, 1_000, REQUEST_BYTES_MAX), TestBatches.MEMORY, System::nanoTime);
 
@@ -42,7 +37,7 @@ class ProposalQueueTest {
     }
 
     private RequestBatch next() {
-        return queue.next(VERSION, keyspace).orElseThrow();
+        return queue.next().orElseThrow();
     }
 
     private static List<CompletableFuture<Outcome>> outcomesOf(RequestBatch batch) {
@@ -66,7 +61,7 @@ class ProposalQueueTest {
         assertThat(next().proposals()).hasSize(RequestBatch.REQUESTS_MAX);
         assertThat(next().proposals()).hasSize(3);
         assertThat(next().proposals()).as("larger than a batch").hasSize(1);
-        assertThat(queue.next(VERSION, keyspace)).isEmpty();
+        assertThat(queue.next()).isEmpty();
     }
 
     @Test
@@ -102,9 +97,9 @@ class ProposalQueueTest {
     void theOutcomeIsUnknownWhenAnotherLeaderRemovedTheEntry() {
         CompletableFuture<Outcome> removed = propose(put(1));
         queue.appended(new Position(9, 4), next());
-        queue.appended(new Position(8, 6), TestBatches.of(VERSION, "c"));
+        queue.appended(new Position(8, 6), TestBatches.of("c"));
         assertFailed(removed, ReplicationException.Kind.LEADER_CHANGED, "removed");
-        assertThat(queue.next(VERSION, keyspace)).isEmpty();
+        assertThat(queue.next()).isEmpty();
         assertThat(queue.applied(new Position(8, 6))).hasSize(1);
     }
 
@@ -126,7 +121,7 @@ class ProposalQueueTest {
         queue.expire(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
         assertFailed(appended, ReplicationException.Kind.TIMED_OUT, "majority");
         assertFailed(waiting, ReplicationException.Kind.NO_LEADER, "leader");
-        assertThat(queue.next(VERSION, keyspace)).isEmpty();
+        assertThat(queue.next()).isEmpty();
     }
 
     @Test
@@ -186,8 +181,8 @@ class ProposalQueueTest {
             timed.propose(put(1), RequestCodec.size(put(1)));
             nanos.addAndGet(1_000_000);
         }
-        timed.putBack(timed.next(VERSION, keyspace).orElseThrow());
-        ProposalQueue.fail(timed.next(VERSION, keyspace).orElseThrow(), ReplicationException.stopping());
+        timed.putBack(timed.next().orElseThrow());
+        ProposalQueue.fail(timed.next().orElseThrow(), ReplicationException.stopping());
         TextMetrics metrics = new TextMetrics();
         metrics.histogram("seconds", "", Labels.NONE, timed.durations());
         assertThat(metrics.text()).endsWith("seconds_sum 0.003\nseconds_count 1\n");

@@ -4,8 +4,8 @@ import static io.mandate.server.raft.proposal.TestBatches.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.Request;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -14,15 +14,13 @@ import org.junit.jupiter.api.Test;
 
 /** Batches of other nodes and other releases. */
 class RequestBatchTest {
-    private static final PeerVersions CURRENT = new PeerVersions(2, 2);
-    private static final PeerVersions NEXT = new PeerVersions(2, 3);
     private static final long SEED = 20_260_301;
 
-    /** The encoding of version 2: a batch of one put, k=v. */
+    /** Format 1: a batch of one put, k=v. */
     private static final String GOLDEN = "010000000102026b02760000";
 
-    private static ByteBuffer encoded(int version, String... keys) {
-        return TestBatches.of(version, keys).encoded().slice();
+    private static ByteBuffer encoded(String... keys) {
+        return TestBatches.of(keys).encoded().slice();
     }
 
     private static byte[] bytes(ByteBuffer buffer) {
@@ -31,43 +29,42 @@ class RequestBatchTest {
         return bytes;
     }
 
-    private static List<Request> decode(ByteBuffer bytes, PeerVersions versions) {
-        return RequestBatch.decode(bytes, versions, (request, size) -> request);
+    private static List<Request> decode(ByteBuffer bytes) {
+        return RequestBatch.decode(bytes, (request, size) -> request);
     }
 
     private static void assertUnreadable(byte[] bytes, String... messageParts) {
-        assertThatThrownBy(() -> decode(ByteBuffer.wrap(bytes), CURRENT))
+        assertThatThrownBy(() -> decode(ByteBuffer.wrap(bytes)))
                 .isInstanceOf(UnreadableBatchException.class)
                 .hasMessageContainingAll(messageParts);
     }
 
     @Test
-    void theEncodingOfVersionTwoIsUnchanged() {
-        byte[] golden = HexFormat.of().parseHex(GOLDEN);
-        assertThat(encoded(2, "k")).isEqualTo(ByteBuffer.wrap(golden));
-        for (PeerVersions versions : List.of(CURRENT, NEXT)) {
-            assertThat(decode(ByteBuffer.wrap(golden), versions)).containsExactly(put("k").request);
-        }
+    void aBatchOfFormatOneIsReadAndAppliedWithThisNodesOwnBound() {
+        byte[] entry = HexFormat.of().parseHex("00".repeat(RequestBatch.ENTRY_HEADER_BYTES) + GOLDEN);
+        RequestBatch stored = RequestBatch.ofEntry(entry);
+        assertThat(stored.requests()).containsExactly(put("k").request);
+        assertThat(stored.rules(9)).isEqualTo(AnswerRules.local(9, true));
     }
 
     @Test
-    void aBatchOfANewerVersionIsReadOnlyByNodesThatSpeakIt() {
-        assertUnreadable(bytes(encoded(3, "k")), "format 2", "formats up to 1", "run the release that wrote it");
-        assertThat(decode(encoded(3, "k"), NEXT)).hasSize(1);
+    void aBatchOfALaterFormatIsRefusedWithTheRemedy() {
+        byte[] later = bytes(TestBatches.ofALaterFormat().encoded());
+        assertUnreadable(later, "format 3", "formats up to 2", "run the release that wrote it");
     }
 
     @Test
     void decodedRequestsHaveTheSizesOfTheirEncodings() {
-        assertThat(RequestBatch.decode(encoded(2, "k", "longer"), CURRENT, (request, bytes) -> bytes))
+        assertThat(RequestBatch.decode(encoded("k", "longer"), (request, bytes) -> bytes))
                 .containsExactly(put("k").bytes, put("longer").bytes);
     }
 
     @Test
     void aCompletedBatchKeepsOnlyItsEntry() {
-        RequestBatch batch = RequestBatch.of(List.of(put("k")), 2, TestBatches.QUEUE.limits());
+        RequestBatch batch = RequestBatch.of(List.of(put("k")), TestBatches.QUEUE.limits());
         batch.completed();
         assertThat(batch.proposals()).isEmpty();
-        assertThat(batch.requests(CURRENT)).containsExactly(put("k").request);
+        assertThat(batch.requests()).containsExactly(put("k").request);
     }
 
     @Test
@@ -89,13 +86,13 @@ class RequestBatchTest {
         Random random = new Random(SEED);
         int refused = 0;
         for (int round = 0; round < 20_000; round++) {
-            byte[] bytes = bytes(encoded(2, "a", "bb", "ccc"));
+            byte[] bytes = bytes(encoded("a", "bb", "ccc"));
             for (int flips = 1 + random.nextInt(4); flips > 0; flips--) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
             }
             ByteBuffer damaged = ByteBuffer.wrap(bytes, 0, random.nextInt(bytes.length + 1));
             try {
-                decode(damaged, CURRENT);
+                decode(damaged);
             } catch (UnreadableBatchException unreadable) {
                 refused++;
             }

@@ -22,8 +22,14 @@ public final class TestBatches {
         return QUEUE.proposal(request, RequestCodec.size(request));
     }
 
-    /** A batch for readers that speak a version of the peer protocol. */
-    public static RequestBatch of(int version, String... keys) {
-        return RequestBatch.of(Stream.of(keys).map(TestBatches::put).toList(), version, QUEUE.limits());
+    public static RequestBatch of(String... keys) {
+        return RequestBatch.of(Stream.of(keys).map(TestBatches::put).toList(), QUEUE.limits());
+    }
+
+    /** A batch in a format that no release has yet. */
+    public static RequestBatch ofALaterFormat() {
+        RequestBatch batch = of("k");
+        batch.entry()[RequestBatch.ENTRY_HEADER_BYTES]++;
+        return batch;
     }
 }

@@ -10,8 +10,6 @@ import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
 import io.mandate.server.raft.transport.PeerNetwork;
-import io.mandate.server.raft.transport.PeerVersions;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -20,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,15 +45,11 @@ class SnapshotTransferTest {
         follower = new SnapshotFiles(root.resolve("follower"), OWNER);
     }
 
-    /** Collects the parts for a member that speaks this version. */
-    private void send(int version) {
-        int code = version == PeerVersions.V2 ? PeerMessages.SNAPSHOT_PART : PeerMessages.CHECKED_SNAPSHOT_PART;
+    /** Collects the parts. */
+    private void send() {
         PeerNetwork network = (PeerNetwork) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {PeerNetwork.class}, (proxy, method, arguments) -> {
-                    if (!method.getName().equals("call")) {
-                        return version;
-                    }
-                    assertThat(arguments[2]).isEqualTo(code);
+                getClass().getClassLoader(), new Class<?>[] {PeerNetwork.class}, (_, _, arguments) -> {
+                    assertThat(arguments[2]).isEqualTo(PeerMessages.SNAPSHOT_PART);
                     parts.add((byte[]) arguments[3]);
                     return CompletableFuture.completedFuture(new byte[0]);
                 });
@@ -64,82 +59,72 @@ class SnapshotTransferTest {
                 .join();
     }
 
-    private void receiveAll(boolean checked) {
+    private void receiveAll() {
         SnapshotReceiver receiver = new SnapshotReceiver(follower);
-        parts.forEach(part -> receiver.accept(part, checked));
+        parts.forEach(part -> receiver.accept(part));
     }
 
-    private void assertRefused(SnapshotFiles files, byte[] part, boolean checked) {
-        assertThatThrownBy(() -> new SnapshotReceiver(files).accept(part, checked))
-                .isInstanceOf(IllegalArgumentException.class);
+    private void assertRefused(SnapshotFiles files, byte[] part) {
+        assertThatThrownBy(() -> new SnapshotReceiver(files).accept(part)).isInstanceOf(IllegalArgumentException.class);
         assertThat(files.latestFirst()).isEmpty();
         assertThat(files.unfinished(Origin.RECEIVED)).doesNotExist();
     }
 
     @Test
-    void aSnapshotArrivesInBothProtocolsAndInTheOlderAsAFileOfFormatFive() throws IOException {
+    void aSnapshotArrivesInParts() throws IOException {
         StoredSnapshot sent = TestSnapshots.write(leader, LAST, LAST, 40_000);
-        for (int version : List.of(PeerVersions.V3, PeerVersions.V2)) {
-            send(version);
-            assertThat(parts).hasSize(3);
-            receiveAll(version == PeerVersions.V3);
-            StoredSnapshot arrived = follower.latest().orElseThrow();
-            assertThat(arrived.origin()).isEqualTo(Origin.RECEIVED);
-            assertThat(bodyOf(arrived.file())).isEqualTo(bodyOf(sent.file()));
-            Files.delete(arrived.file());
-        }
-        ByteArrayOutputStream joined = new ByteArrayOutputStream();
-        parts.forEach(
-                part -> joined.write(part, SnapshotSender.HEADER_BYTES, part.length - SnapshotSender.HEADER_BYTES));
-        assertThat(joined.toByteArray()).isEqualTo(bodyOf(sent.file()));
+        send();
+        assertThat(parts).hasSize(3);
+        receiveAll();
+        StoredSnapshot arrived = follower.latest().orElseThrow();
+        assertThat(arrived.origin()).isEqualTo(Origin.RECEIVED);
+        assertThat(bodyOf(arrived.file())).isEqualTo(bodyOf(sent.file()));
     }
 
     @Test
     void theLastPartOfADamagedFileIsNeverSent() throws IOException {
         Path file = TestSnapshots.write(leader, LAST, LAST, 40_000).file();
         Files.write(file, flipped(Files.readAllBytes(file), 1_000, 0));
-        assertThatThrownBy(() -> send(PeerVersions.V2)).hasCauseInstanceOf(DamagedFileException.class);
+        assertThatThrownBy(this::send).hasCauseInstanceOf(DamagedFileException.class);
         assertThat(parts).hasSize(2);
     }
 
     @Test
     void aPartWithAFlippedBitOrOfAnotherGroupIsRefused() {
         TestSnapshots.write(leader, LAST, LAST, 1);
-        send(PeerVersions.V3);
+        send();
         byte[] part = parts.get(0);
         for (int at = 0; at < part.length; at++) {
-            assertRefused(follower, flipped(part, at, 0), true);
+            assertRefused(follower, flipped(part, at, 0));
         }
-        assertRefused(new SnapshotFiles(root.resolve("follower"), new SnapshotOwner(77, 1)), part, true);
+        assertRefused(new SnapshotFiles(root.resolve("follower"), new SnapshotOwner(77, 1)), part);
     }
 
     @Test
-    void rotThatAnOlderReleaseSendsReplacesNothing() throws IOException {
+    void damageFromBeforeThePartsChecksumReplacesNothing() throws IOException {
         TestSnapshots.write(leader, LAST, LAST, 100);
-        send(PeerVersions.V2);
-        byte[] part = parts.get(0);
-        int index = SnapshotSender.HEADER_BYTES;
-        int term = index + Long.BYTES;
-        int voter = term + Long.BYTES + 2;
-        for (int at : new int[] {index + 5, term + 7, voter + 3, part.length - 50}) {
-            assertRefused(follower, flipped(part, at, 0), false);
-        }
-        assertRefused(follower, flipped(part, index + 7, 2), false);
-        receiveAll(false);
-        byte[] whole = Files.readAllBytes(follower.latestFirst().get(0));
-        parts.set(0, flipped(part, part.length - 50, 0));
-        assertThatThrownBy(() -> receiveAll(false)).hasMessageContaining("checksum of frame 0");
-        assertThat(follower.latestFirst().get(0)).hasBinaryContent(whole);
+        send();
+        receiveAll();
+        byte[] whole = Files.readAllBytes(follower.latestFirst().getFirst());
+        int end = parts.getFirst().length - Integer.BYTES;
+        byte[] damaged = flipped(parts.getFirst(), end - 50, 0);
+        CRC32C checksum = OWNER.checksum();
+        checksum.update(damaged, 0, end);
+        parts.set(
+                0,
+                ByteBuffer.wrap(damaged).putInt(end, (int) checksum.getValue()).array());
+        assertThatThrownBy(this::receiveAll).hasMessageContaining("checksum of frame 0");
+        assertThat(follower.latestFirst().getFirst()).hasBinaryContent(whole);
     }
 
     @Test
     void aPartOfAnotherSenderDoesNotEndATransfer() {
         TestSnapshots.write(leader, LAST, LAST, 20_000);
-        send(PeerVersions.V2);
+        send();
         SnapshotReceiver receiver = new SnapshotReceiver(follower);
-        receiver.accept(parts.get(0), false);
+        receiver.accept(parts.get(0));
         byte[] stray = ByteBuffer.wrap(parts.get(1).clone()).putLong(0, 3).array();
-        assertThatThrownBy(() -> receiver.accept(stray, false)).hasMessageContaining("does not follow");
-        assertThat(receiver.accept(parts.get(1), false)).isPresent();
+        assertThatThrownBy(() -> receiver.accept(stray)).hasMessageContaining("does not follow");
+        assertThat(receiver.accept(parts.get(1))).isPresent();
     }
 }

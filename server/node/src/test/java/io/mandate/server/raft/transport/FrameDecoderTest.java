@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 class FrameDecoderTest {
     private static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
 
-    private final FrameDecoder decoder = new FrameDecoder();
-    private final EmbeddedChannel channel = new EmbeddedChannel(decoder);
+    private final EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder());
 
     private void assertRefused(int length) {
         assertThatThrownBy(() -> channel.writeInbound(Unpooled.buffer().writeInt(length)))
@@ -31,11 +30,18 @@ class FrameDecoderTest {
 
     @Test
     void afterTheHandshakeALargeFrameIsAcceptedUpToTheLimit() {
-        decoder.handshakeDone(false);
-        assertThat(channel.writeInbound(Unpooled.buffer().writeInt(Frame.FIRST_BYTES_MAX + 1)))
-                .isFalse();
-        EmbeddedChannel other = new EmbeddedChannel(new FrameDecoder());
-        assertThat(other.writeInbound(
+        ByteBuf large = Frame.bytes(HEAP, Frame.KIND_MESSAGES, 0, 0, new byte[Frame.FIRST_BYTES_MAX + 1]);
+        assertThat(withChecksums().writeInbound(new FrameChecksums().prefixed(large)))
+                .isTrue();
+        ByteBuf tooLarge = Frame.messages(HEAP);
+        tooLarge.setInt(tooLarge.readerIndex(), Frame.BYTES_MAX + 1);
+        assertThatThrownBy(() -> withChecksums().writeInbound(new FrameChecksums().prefixed(tooLarge)))
+                .hasCauseInstanceOf(TransportException.class);
+    }
+
+    @Test
+    void aFrameOfAHeaderAloneIsAccepted() {
+        assertThat(channel.writeInbound(
                         Unpooled.buffer().writeInt(Frame.HEADER_BYTES).writeZero(Frame.HEADER_BYTES)))
                 .isTrue();
     }
@@ -47,7 +53,7 @@ class FrameDecoderTest {
 
     private static EmbeddedChannel withChecksums() {
         FrameDecoder checking = new FrameDecoder();
-        checking.handshakeDone(true);
+        checking.handshakeDone();
         return new EmbeddedChannel(checking);
     }
 

@@ -46,9 +46,6 @@ class PeerBytesTest {
     private static final String HELLO_OF_VERSION_TWO = "00000033" + "01" + "00" + "0000000000000002" + "4d4e4454"
             + "0002" + "000000000000002a" + "0000000000000007" + "0002" + "00000000000000010000000000000002" + "00";
 
-    /** The other node speaks this: its frames have no checksums, so malformed ones reach their readers. */
-    private static final PeerVersions TWO = new PeerVersions(2, 2);
-
     private final Queue<Throwable> uncaught = new ConcurrentLinkedQueue<>();
     private final BlockingQueue<Long> received = new LinkedBlockingQueue<>();
     private final TestTransports transports = new TestTransports();
@@ -101,22 +98,30 @@ class PeerBytesTest {
                 .array();
     }
 
+    /** Puts the right checksums before any bytes, so that malformed frames reach their readers. */
+    private static byte[] checked(byte[] frame) {
+        ByteBuf afterRoom = HEAP.buffer().writeZero(FrameChecksums.PREFIX_BYTES).writeBytes(frame);
+        return bytes(new FrameChecksums().prefixed(afterRoom.skipBytes(FrameChecksums.PREFIX_BYTES)));
+    }
+
     /** A connection of another node. */
     private final class Connection implements AutoCloseable {
         private final Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         private final DataInputStream in = new DataInputStream(socket.getInputStream());
+        private int prefixBytes;
 
         Connection() throws IOException {
             socket.setSoTimeout(TIMEOUT_MILLIS);
         }
 
         Connection connected() throws IOException {
-            return connected(TWO);
+            return connected(PeerVersions.SUPPORTED);
         }
 
         Connection connected(PeerVersions versions) throws IOException {
             send(bytes(Frame.hello(HEAP, Frame.KIND_HELLO, hello(versions, 7))));
             assertThat(read()[0]).isEqualTo(Frame.KIND_WELCOME);
+            prefixBytes = FrameChecksums.PREFIX_BYTES;
             return this;
         }
 
@@ -126,8 +131,9 @@ class PeerBytesTest {
             out.flush();
         }
 
-        /** A frame without its length. */
+        /** A frame without its checksums and its length. */
         byte[] read() throws IOException {
+            in.skipNBytes(prefixBytes);
             byte[] frame = new byte[in.readInt()];
             in.readFully(frame);
             return frame;
@@ -151,7 +157,7 @@ class PeerBytesTest {
 
     private void assertClosesConnection(byte[] sent) throws IOException {
         try (Connection other = new Connection().connected()) {
-            other.send(sent);
+            other.send(checked(sent));
             assertThat(other.isClosed()).isTrue();
         }
         assertServes();
@@ -159,22 +165,22 @@ class PeerBytesTest {
 
     private void assertServes() throws IOException {
         try (Connection other = new Connection().connected()) {
-            other.send(frame(Frame.KIND_CALL, KIND, new byte[] {0, 1, 5}));
+            other.send(checked(frame(Frame.KIND_CALL, KIND, new byte[] {0, 1, 5})));
+            assertThat(other.read()).startsWith(Frame.KIND_RESPONSE).endsWith(5);
+        }
+    }
+
+    /** Release 59c33af1 names the versions 2 to 3. */
+    @Test
+    void aNodeThatAlsoSpeaksVersionTwoIsServed() throws Exception {
+        try (Connection other = new Connection().connected(new PeerVersions(2, 3))) {
+            other.send(checked(frame(Frame.KIND_CALL, KIND, new byte[] {0, 1, 5})));
             assertThat(other.read()).startsWith(Frame.KIND_RESPONSE).endsWith(5);
         }
     }
 
     @Test
-    void aNodeOfVersionTwoIsCompatible() throws Exception {
-        try (Connection other = new Connection()) {
-            other.send(HexFormat.of().parseHex(HELLO_OF_VERSION_TWO));
-            byte[] welcome = other.read();
-            assertThat(welcome).hasSize(10 + 41).startsWith(Frame.KIND_WELCOME, 0);
-            assertThat(HexFormat.of().formatHex(welcome, 10, 32))
-                    .isEqualTo("4d4e4454" + "0002" + "000000000000002a" + "0000000000000001");
-            other.send(frame(Frame.KIND_CALL, KIND, new byte[] {0, 1, 5}));
-            assertThat(other.read()).startsWith(Frame.KIND_RESPONSE).endsWith(5);
-        }
+    void theLayoutOfAHelloIsTheSameInAllVersions() {
         byte[] own = bytes(Frame.hello(HEAP, Frame.KIND_HELLO, hello(new PeerVersions(2, 3), 7)));
         byte[] old = HexFormat.of().parseHex(HELLO_OF_VERSION_TWO);
         old[13] = 3; // the highest version
@@ -187,7 +193,7 @@ class PeerBytesTest {
     void aDamagedFrameIsCountedClosesItsConnectionAndIsNotReceived() throws Exception {
         byte[] messages =
                 bytes(new FrameChecksums().prefixed(Frame.bytes(HEAP, Frame.KIND_MESSAGES, 0, 0, new byte[] {1, 2})));
-        try (Connection other = new Connection().connected(PeerVersions.SUPPORTED)) {
+        try (Connection other = new Connection().connected()) {
             other.send(messages);
             assertThat(received.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(7);
             messages[messages.length - 1] ^= 1;
@@ -213,20 +219,31 @@ class PeerBytesTest {
         assertThat(transport.meters().damagedFrames()).isEqualTo(3);
     }
 
-    /** 0.0.1 calls its protocol 2 as well, but names no highest version. */
-    @Test
-    void aNodeThatMustBeMigratedIsRejectedWithTheRemedy() throws Exception {
-        byte[] hello = HexFormat.of().parseHex(HELLO_OF_VERSION_TWO);
-        hello[13] = 0;
+    private void assertRefusedAsObsolete(byte[] first, String who) throws IOException {
         try (Connection other = new Connection()) {
-            other.send(hello);
+            other.send(first);
             assertThat(other.read())
-                    .startsWith(Frame.KIND_REFUSED)
+                    .startsWith(Frame.KIND_REFUSED, 0)
                     .asString(StandardCharsets.UTF_8)
-                    .contains("member 7 runs release 0.0.1", "stop all nodes");
+                    .contains(who + " speaks peer protocol 2 or an older one", "stop all nodes")
+                    .endsWith("which is then upgraded");
             assertThat(other.isClosed()).isTrue();
         }
         assertServes();
+    }
+
+    @Test
+    void anObsoleteNodeIsRejectedWithTheRemedyInAFrameThatItCanRead() throws Exception {
+        byte[] hello = HexFormat.of().parseHex(HELLO_OF_VERSION_TWO);
+        assertRefusedAsObsolete(hello, "member 7");
+        hello[13] = 0; // a node of data directory format 3 names no highest version
+        assertRefusedAsObsolete(hello, "member 7");
+    }
+
+    @Test
+    void anObsoleteNodeGetsNoPlaceInTheCluster() throws Exception {
+        transport.handleJoins(CompletableFuture::completedFuture);
+        assertRefusedAsObsolete(frame(Frame.KIND_JOIN, 0, new byte[] {1}), "the node that asks to join");
     }
 
     @Test
@@ -236,7 +253,7 @@ class PeerBytesTest {
             byte[] refusal = other.read();
             assertThat(refusal[0]).isEqualTo(Frame.KIND_REFUSED);
             assertThat(new String(refusal, StandardCharsets.UTF_8))
-                    .contains("peer protocol 7 to 9", "speaks 2", "consecutive releases");
+                    .contains("peer protocol 7 to 9", "speaks 3", "consecutive releases");
             assertThat(other.isClosed()).isTrue();
         }
         assertServes();
@@ -273,9 +290,9 @@ class PeerBytesTest {
     @Test
     void aMessageWithoutAHandlerFailsButKeepsTheConnection() throws Exception {
         try (Connection other = new Connection().connected()) {
-            other.send(frame(Frame.KIND_CALL, 200, new byte[] {0, 1}));
+            other.send(checked(frame(Frame.KIND_CALL, 200, new byte[] {0, 1})));
             assertThat(new String(other.read(), StandardCharsets.UTF_8)).contains("no handler", "200", "group 1");
-            other.send(frame(Frame.KIND_CALL, KIND, new byte[] {0, 1, 5}));
+            other.send(checked(frame(Frame.KIND_CALL, KIND, new byte[] {0, 1, 5})));
             assertThat(other.read()).startsWith(Frame.KIND_RESPONSE).endsWith(5);
         }
     }
@@ -283,7 +300,7 @@ class PeerBytesTest {
     @Test
     void messagesAreReceivedWithTheirSender() throws Exception {
         try (Connection other = new Connection().connected()) {
-            other.send(frame(Frame.KIND_MESSAGES, 0, new byte[] {1}));
+            other.send(checked(frame(Frame.KIND_MESSAGES, 0, new byte[] {1})));
             assertThat(received.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(7);
         }
     }
@@ -304,7 +321,7 @@ class PeerBytesTest {
                 }
             }
             try (Connection other = new Connection().connected()) {
-                other.send(sent);
+                other.send(checked(sent));
             }
         }
         assertServes();
@@ -327,8 +344,9 @@ class PeerBytesTest {
         /** A node that accepts the connection, and then sends a response. */
         static RespondingNode welcoming(byte[] response) throws IOException {
             RespondingNode node = new RespondingNode();
-            node.responses.add(bytes(Frame.hello(HEAP, Frame.KIND_WELCOME, hello(TWO, node.port()))));
-            node.responses.add(response);
+            node.responses.add(
+                    bytes(Frame.hello(HEAP, Frame.KIND_WELCOME, hello(PeerVersions.SUPPORTED, node.port()))));
+            node.responses.add(checked(response));
             node.start();
             return node;
         }
@@ -346,9 +364,12 @@ class PeerBytesTest {
         private void run() {
             try (Socket connection = socket.accept()) {
                 DataInputStream in = new DataInputStream(connection.getInputStream());
+                int prefixBytes = 0;
                 for (byte[] response : responses) {
+                    in.skipNBytes(prefixBytes);
                     in.readFully(new byte[in.readInt()]);
                     connection.getOutputStream().write(response);
+                    prefixBytes = FrameChecksums.PREFIX_BYTES;
                 }
                 while (in.read() >= 0) {
                     // until the connection is closed

@@ -381,41 +381,35 @@ class PeerTransportTest {
     }
 
     @Test
-    void nodesUseTheHighestVersionThatAllSpeak() throws Exception {
+    void nodesWithACommonVersionConnect() throws Exception {
         int older = FreePorts.one();
         int newer = FreePorts.one();
-        transportWithVersions(2, 4, newer);
-        PeerTransport node = transportWithVersions(2, 3, FreePorts.one(), older, newer);
+        transportWithVersions(2, 3, older);
+        transportWithVersions(3, 4, newer);
+        PeerTransport node = transport(CLUSTER, FreePorts.one(), older, newer);
         BlockingQueue<String> events = events(node);
-        assertThat(node.commonVersion()).as("before the handshakes").isEqualTo(2);
         node.connect();
         expect(events, "connected");
-        assertThat(node.commonVersion()).as("before the other handshake").isEqualTo(2);
-        PeerTransport old = transportWithVersions(2, 2, older);
         expect(events, "connected");
-        assertThat(node.commonVersion()).isEqualTo(2);
-        transports.close(old);
-        transportWithVersions(2, 3, older);
-        expect(events, "connected");
-        assertThat(node.commonVersion()).as("after its upgrade").isEqualTo(3);
+        assertThat(node.connected()).isEqualTo(2);
     }
 
     @Test
     void nodesWithoutACommonVersionRejectEachOtherWithBothRanges() throws Exception {
         int older = FreePorts.one();
         int newer = FreePorts.one();
-        PeerTransport old = transportWithVersions(1, 2, older, newer);
-        PeerTransport next = transportWithVersions(3, 4, newer, older);
+        PeerTransport old = transportWithVersions(3, 4, older, newer);
+        PeerTransport next = transportWithVersions(5, 6, newer, older);
         BlockingQueue<String> oldEvents = events(old);
         BlockingQueue<String> nextEvents = events(next);
         old.connect();
         next.connect();
         expect(
                 oldEvents,
-                "refused: a node that speaks peer protocol 1 to 2 met one that speaks 3 to 4, and they have none");
+                "refused: a node that speaks peer protocol 3 to 4 met one that speaks 5 to 6, and they have none");
         expect(
                 nextEvents,
-                "refused: a node that speaks peer protocol 3 to 4 met one that speaks 1 to 2, and they have none");
+                "refused: a node that speaks peer protocol 5 to 6 met one that speaks 3 to 4, and they have none");
         assertThat(old.isConnected(newer)).isFalse();
         assertThat(next.isConnected(older)).isFalse();
     }

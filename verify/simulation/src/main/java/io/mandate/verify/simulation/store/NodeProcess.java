@@ -13,7 +13,6 @@ import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.host.RaftDriver;
-import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.watch.WatchHub;
 import io.mandate.server.watch.WatchLimits;
 import java.time.Duration;
@@ -66,7 +65,6 @@ final class NodeProcess {
         this.options = machine.options();
         this.driver = RaftDriver.create(
                 options,
-                PeerVersions.SUPPORTED,
                 loop,
                 network,
                 new BackgroundTasks(environment, machine, this),

@@ -5,7 +5,6 @@ import io.mandate.raft.Position;
 import io.mandate.server.raft.ReplicaStatus;
 import io.mandate.server.raft.codec.MessageCodec;
 import io.mandate.server.raft.group.RaftReplica;
-import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.verify.simulation.disk.DiskDamage;
 import io.mandate.verify.simulation.timeline.Violation;
 import io.netty.buffer.ByteBuf;
@@ -122,7 +121,7 @@ final class OldImages {
         boolean forgetful = amnesia.concerns(sender) || amnesia.concerns(to.machine());
         while ((imaged || forgetful) && frame.isReadable()) {
             int group = frame.readUnsignedShort();
-            Message message = MessageCodec.read(sender.id(), to.machine().id(), frame, PeerVersions.SUPPORTED);
+            Message message = MessageCodec.read(sender.id(), to.machine().id(), frame);
             if (imaged && message instanceof Message.AppendResponse response) {
                 acknowledged.merge(
                         new Acknowledgement(sender, to, group, response.term()), response.matchIndex(), Math::max);

@@ -3,7 +3,6 @@ package io.mandate.verify.simulation.store;
 import io.mandate.server.meter.TransportMeters;
 import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.transport.PeerNetwork;
-import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -141,11 +140,6 @@ final class ProcessNetwork implements PeerNetwork {
     }
 
     @Override
-    public int commonVersion() {
-        return PeerVersions.SUPPORTED.highest();
-    }
-
-    @Override
     public void changeMembers(Map<Long, List<InetSocketAddress>> others) {
         for (long member : List.copyOf(links.keySet())) {
             if (!others.containsKey(member)) {
@@ -200,7 +194,7 @@ final class ProcessNetwork implements PeerNetwork {
         call[0] = new Call(response, timeout);
         link.calls.add(call[0]);
         Runnable lost = () -> loseIn(environment.random.nextLong(SILENT_NANOS_MAX), other);
-        boolean part = kind == PeerMessages.CHECKED_SNAPSHOT_PART;
+        boolean part = kind == PeerMessages.SNAPSHOT_PART;
         deliver(
                 other,
                 part ? environment.sendPart(machine, other.machine()) : 0,
