@@ -43,16 +43,18 @@ final class CompactionPlan {
      * @param compactedRevision the revision of its last compaction
      */
     OptionalLong revisionToCompact(long nowNanos, long revision, long compactedRevision) {
-        long target = compactedRevision;
-        if (mode instanceof AutoCompaction.ByRevision byRevision) {
-            target = revision - byRevision.revisions();
-        } else if (mode instanceof AutoCompaction.Periodic periodic) {
-            samples.addLast(new Sample(revision, nowNanos));
-            long retentionNanos = periodic.retention().toNanos();
-            while (nowNanos - samples.getFirst().atNanos() >= retentionNanos) {
-                target = samples.removeFirst().revision();
+        long target = switch (mode) {
+            case AutoCompaction.Off _ -> compactedRevision;
+            case AutoCompaction.ByRevision(long revisions) -> revision - revisions;
+            case AutoCompaction.Periodic(Duration retention) -> {
+                samples.addLast(new Sample(revision, nowNanos));
+                long expired = compactedRevision;
+                while (nowNanos - samples.getFirst().atNanos() >= retention.toNanos()) {
+                    expired = samples.removeFirst().revision();
+                }
+                yield expired;
             }
-        }
+        };
         return target > Math.max(compactedRevision, 1) ? OptionalLong.of(target) : OptionalLong.empty();
     }
 }

@@ -177,7 +177,7 @@ class NodeRepairTest {
         Node odd = Objects.requireNonNull(running.get("n3"));
         HistoryPage history = odd.replicas().get(0).keyspace().history(1, KeyRange.ALL, 100);
         List<Event> events = ((HistoryPage.Events) history).events();
-        events.get(events.size() - 1).keyValue().value().sharedArray()[0] ^= 1;
+        events.getLast().keyValue().value().sharedArray()[0] ^= 1;
 
         stop("n1");
         start(member("n1"));

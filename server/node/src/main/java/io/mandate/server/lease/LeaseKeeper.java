@@ -315,7 +315,7 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
         }
         long longest = context.clock.size() > 0 ? SLEEP_NANOS_MAX : IDLE_NANOS_MAX;
         long next = Math.min(requests.nextNanos(), expiries.nextNanos());
-        return next == Long.MAX_VALUE ? longest : Math.max(0, Math.min(longest, next - context.nowNanos));
+        return next == Long.MAX_VALUE ? longest : Math.clamp(next - context.nowNanos, 0, longest);
     }
 
     private void failIncoming() {

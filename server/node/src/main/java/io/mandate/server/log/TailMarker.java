@@ -104,7 +104,7 @@ record TailMarker(
         for (TailMarker tailMarker : readable) {
             byte[] tail = tailMarker.tail.bytes;
             long valid = tailMarker.serial == latest.serial ? tail.length : (long) latest.start - tailMarker.tailStart;
-            reader.repair(tailMarker.tailStart, Arrays.copyOf(tail, (int) Math.max(0, Math.min(tail.length, valid))));
+            reader.repair(tailMarker.tailStart, Arrays.copyOf(tail, Math.clamp(valid, 0, tail.length)));
         }
         return latest;
     }

@@ -4,7 +4,7 @@ import io.mandate.keyspace.api.HistoryQuery;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -22,7 +22,7 @@ final class HubStream implements WatchStream {
     final Map<Long, Watcher> watchers = new HashMap<>();
 
     /** The unsynced watchers, in the order in which they are served. */
-    final Set<Watcher> unsynced = new LinkedHashSet<>();
+    final SequencedSet<Watcher> unsynced = new LinkedHashSet<>();
 
     final AtomicInteger count = new AtomicInteger();
     boolean closed;

@@ -7,7 +7,7 @@ import io.mandate.keyspace.api.HistoryPage;
 import io.mandate.keyspace.api.HistoryQuery;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.function.Supplier;
 
 /**
@@ -45,7 +45,7 @@ final class UnsyncedWatchers {
     private final UnsyncedListener listener;
 
     /** The streams with unsynced watchers whose client can receive messages. */
-    private final Set<HubStream> readyStreams = new LinkedHashSet<>();
+    private final SequencedSet<HubStream> readyStreams = new LinkedHashSet<>();
 
     UnsyncedWatchers(Supplier<Keyspace> keyspace, long pageBytesMax, UnsyncedListener listener) {
         this.pageBytesMax = pageBytesMax;
@@ -90,12 +90,12 @@ final class UnsyncedWatchers {
             return;
         }
         for (int budget = EVENTS_PER_RUN_MAX; budget > 0 && !readyStreams.isEmpty(); ) {
-            HubStream stream = readyStreams.iterator().next();
+            HubStream stream = readyStreams.getFirst();
             readyStreams.remove(stream);
             if (stream.unsynced.isEmpty() || !stream.isReady()) {
                 continue; // resume() adds it when the client can receive more
             }
-            Watcher watcher = stream.unsynced.iterator().next();
+            Watcher watcher = stream.unsynced.getFirst();
             budget -= watcher.pageEvents;
             stream.unsynced.remove(watcher);
             stream.unsynced.add(watcher); // to the tail of the stream's queue

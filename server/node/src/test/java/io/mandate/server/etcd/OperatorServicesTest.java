@@ -302,10 +302,10 @@ class OperatorServicesTest {
             digest.update(message.getBlob().toByteArray());
             all = all.concat(message.getBlob());
         }
-        assertThat(messages.get(messages.size() - 1).getBlob()).isEqualTo(ByteString.copyFrom(digest.digest()));
+        assertThat(messages.getLast().getBlob()).isEqualTo(ByteString.copyFrom(digest.digest()));
         Path file = Files.write(
                 directory.resolve("saved"),
-                all.concat(messages.get(messages.size() - 1).getBlob()).toByteArray());
+                all.concat(messages.getLast().getBlob()).toByteArray());
         List<HashKv> restored = new ArrayList<>();
         BackupFile.open(file).forEachGroup((keyspace, group) -> restored.add(keyspace.hashKv(0)));
         assertThat(restored).containsExactly(api.replica.keyspace().hashKv(0));

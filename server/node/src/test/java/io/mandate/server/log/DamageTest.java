@@ -265,7 +265,7 @@ class DamageTest {
     @Test
     void aMissingLastSegmentIsRefused() throws IOException {
         write(100);
-        Path last = files().get(files().size() - 1);
+        Path last = files().getLast();
         Files.delete(last);
         assertThatThrownBy(() -> open(false))
                 .isInstanceOf(DamagedLogException.class)
@@ -285,7 +285,7 @@ class DamageTest {
     void aLogThatIsRefusedKeepsItsUnfinishedWrite() throws IOException {
         write(100);
         Files.delete(file(1));
-        Path last = files().get(files().size() - 1);
+        Path last = files().getLast();
         change(last, (int) Files.size(last) - 1, (byte) 1);
         byte[] before = Files.readAllBytes(last);
         assertThatThrownBy(() -> open(false)).isInstanceOf(DamagedLogException.class);

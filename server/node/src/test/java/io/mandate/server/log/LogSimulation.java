@@ -211,7 +211,7 @@ final class LogSimulation {
         ofLastBatch.clear();
         log.write(batch);
         possible.forEach((group, states) -> {
-            states.add(0, models.set(group, states.get(states.size() - 1)));
+            states.add(0, models.set(group, states.getLast()));
             ofLastBatch.put(group, states);
         });
         possible.clear();
@@ -220,7 +220,7 @@ final class LogSimulation {
 
     private void change(LogBatch batch, int group) {
         List<Model> states = possible.computeIfAbsent(group, changed -> new ArrayList<>());
-        Model now = states.isEmpty() ? models.get(group) : states.get(states.size() - 1);
+        Model now = states.isEmpty() ? models.get(group) : states.getLast();
         switch (random.nextInt(20)) {
             case 0, 1 -> {
                 long firstKept = now.first() + random.nextInt(now.entries().size() + 3);

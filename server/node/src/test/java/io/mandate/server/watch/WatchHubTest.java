@@ -315,7 +315,7 @@ class WatchHubTest {
         fixture.runUntilIdle();
         stream.requestProgress();
         fixture.runUntilIdle();
-        assertThat(sink.messages.get(sink.messages.size() - 1)).isEqualTo(new StreamProgress(3));
+        assertThat(sink.messages.getLast()).isEqualTo(new StreamProgress(3));
     }
 
     @Test

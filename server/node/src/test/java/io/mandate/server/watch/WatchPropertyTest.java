@@ -122,7 +122,7 @@ class WatchPropertyTest {
                             .filter(watcher -> !watcher.ended)
                             .anyMatch(watcher -> watcher.spec.startRevision() > fixture.keyspace.revision());
                     if (!hasFutureWatcher) {
-                        assertThat(stream.sink.messages.get(stream.sink.messages.size() - 1))
+                        assertThat(stream.sink.messages.getLast())
                                 .isEqualTo(new StreamProgress(fixture.keyspace.revision()));
                     }
                 }
@@ -264,7 +264,7 @@ class WatchPropertyTest {
                 watcher.next = start == 0 ? created.revision() + 1 : start;
             } else if (message instanceof Events events) {
                 ExpectedWatcher watcher = active(stream, events.watchId());
-                long last = events.events().get(events.events().size() - 1).revision();
+                long last = events.events().getLast().revision();
                 List<Event> expected = selected(watcher, watcher.next, last);
                 assertThat(events.events())
                         .extracting(Event::keyValue)

@@ -45,7 +45,7 @@ final class SnapshotForms {
                 .toList();
         Path file = Files.createTempFile("mandate-fuzz", "");
         file.toFile().deleteOnExit();
-        byte[] preamble = Arrays.copyOf(snapshots.get(snapshots.size() - 1), PREAMBLE_BYTES);
+        byte[] preamble = Arrays.copyOf(snapshots.getLast(), PREAMBLE_BYTES);
         return List.of(
                 new Form("a keyspace", MalformedDataException.class, SnapshotForms::restore, snapshots),
                 new Form(

@@ -123,12 +123,12 @@ final class DifferentialRun {
     }
 
     private static String print(Step step) {
-        if (step instanceof Step.Call call) {
-            return call.call() + " {" + StepAnswer.print(call.request()) + "}";
-        } else if (step instanceof Step.WatchCreate create) {
-            return "WATCH_CREATE on stream " + create.stream() + " {" + StepAnswer.print(create.request()) + "}";
-        }
-        return step.toString();
+        return switch (step) {
+            case Step.Call call -> call.call() + " {" + StepAnswer.print(call.request()) + "}";
+            case Step.WatchCreate create ->
+                "WATCH_CREATE on stream " + create.stream() + " {" + StepAnswer.print(create.request()) + "}";
+            default -> step.toString();
+        };
     }
 
     private static StepAnswer await(CompletableFuture<StepAnswer> future) throws InterruptedException {

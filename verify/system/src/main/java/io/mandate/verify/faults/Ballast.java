@@ -122,7 +122,7 @@ final class Ballast {
             }
         }
         int leader = store.awaitLeader();
-        long revision = log.get(log.size() - 1).revision();
+        long revision = log.getLast().revision();
         List<Integer> wrong = valueOfPart.entrySet().stream()
                 .filter(part -> !read(leader, part.getKey(), revision).equals(List.of(content(part.getValue()))))
                 .map(Map.Entry::getKey)

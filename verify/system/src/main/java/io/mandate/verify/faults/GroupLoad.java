@@ -133,7 +133,7 @@ final class GroupLoad implements AutoCloseable {
             checkRepeatedWatch(log, lastRevision, failures);
             if (!log.isEmpty()) {
                 ballastBytes = ballast.check(log, failures);
-                checkNodes(log, log.get(log.size() - 1).revision(), failures);
+                checkNodes(log, log.getLast().revision(), failures);
             }
         } catch (IllegalStateException | StatusRuntimeException unanswered) {
             failures.accept("NOT_FINISHED: the nodes could not be compared with the log: " + unanswered);

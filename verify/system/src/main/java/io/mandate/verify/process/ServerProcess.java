@@ -28,7 +28,7 @@ public final class ServerProcess implements AutoCloseable {
     private static final Duration KILL_DEADLINE = Duration.ofSeconds(10);
     private static final Duration STOP_DEADLINE = Duration.ofSeconds(10);
 
-    /** USER_HZ: the unit of /proc/PID/stat, 100 on every Linux that Java 17 runs on. */
+    /** USER_HZ: the unit of /proc/PID/stat, 100 on every Linux that Java runs on. */
     private static final double CLOCK_TICKS_PER_SECOND = 100.0;
 
     private static final Set<ServerProcess> LIVE = ConcurrentHashMap.newKeySet();

@@ -83,7 +83,7 @@ class ConsoleTest {
                 "--ttl=4s",
                 "--group=0",
                 "--store=" + cluster.node(0).clientUrl()));
-        try (StoreProcess second = StoreProcess.start(unused -> elect)) {
+        try (StoreProcess second = StoreProcess.start(_ -> elect)) {
             browser.await("#queue", "Next: host-2");
             candidates.candidate("host-3").join().runInEveryTerm(term -> {});
             browser.await("#queue", "host-2, host-3");

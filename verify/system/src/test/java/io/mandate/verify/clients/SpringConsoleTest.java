@@ -60,7 +60,7 @@ class SpringConsoleTest {
                     "--management.server.address=127.0.0.1",
                     "--management.server.port=0",
                     "--spring.security.user.password=secret");
-            try (StoreProcess application = StoreProcess.start(unused -> command)) {
+            try (StoreProcess application = StoreProcess.start(_ -> command)) {
                 application.await(
                         "it has started",
                         Duration.ofMinutes(3),

@@ -301,7 +301,7 @@ class StoreConsoleTest {
     }
 
     private StoreProcess start(List<String> command) throws IOException {
-        StoreProcess process = StoreProcess.start(unused -> command);
+        StoreProcess process = StoreProcess.start(_ -> command);
         processes.add(process);
         return process;
     }

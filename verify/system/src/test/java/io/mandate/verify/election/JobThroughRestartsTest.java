@@ -149,7 +149,7 @@ class JobThroughRestartsTest {
                 status.skips(),
                 status.failures(),
                 late.get(late.size() / 2),
-                late.get(late.size() - 1));
+                late.getLast());
         assertThat(ran).doesNotHaveDuplicates();
         assertThat(skipped).containsAll(missing);
         assertThat(status.skips()).isEqualTo(skipped.stream().distinct().count());

@@ -96,18 +96,15 @@ public final class AuditInterceptor implements ServerInterceptor {
         }
 
         private synchronized void answered(Object response) {
-            if (response instanceof LongAnswer answer) {
-                answer.messages().forEach(message -> answered(message.head()));
-            } else if (response instanceof TxnResponse txn) {
-                result.addProperty("succeeded", txn.getSucceeded());
-            } else if (response instanceof LeaseGrantResponse grant) {
-                result.addProperty("ID", Long.toHexString(grant.getID()));
-            } else if (response instanceof WatchResponse watch && watch.getCreated()) {
-                if (watch.getCanceled()) {
+            switch (response) {
+                case LongAnswer answer -> answer.messages().forEach(message -> answered(message.head()));
+                case TxnResponse txn -> result.addProperty("succeeded", txn.getSucceeded());
+                case LeaseGrantResponse grant -> result.addProperty("ID", Long.toHexString(grant.getID()));
+                case WatchResponse watch
+                when watch.getCreated() && watch.getCanceled() ->
                     write(watchers.removeLast(), Status.CANCELLED.withDescription(watch.getCancelReason()));
-                } else {
-                    write(watchers.removeFirst(), Status.OK);
-                }
+                case WatchResponse watch when watch.getCreated() -> write(watchers.removeFirst(), Status.OK);
+                default -> {}
             }
         }
 

@@ -38,14 +38,13 @@ final class JobActions {
     }
 
     private static Throwable translated(Throwable failure) {
-        if (failure instanceof NoSuchElementException) {
-            return refusal(Status.NOT_FOUND, failure.getMessage());
-        } else if (failure instanceof IllegalArgumentException) {
-            return refusal(Status.INVALID_ARGUMENT, failure.getMessage());
-        } else if (failure instanceof RefusedRequestException) {
-            return refusal(Status.FAILED_PRECONDITION, failure.getMessage());
-        }
-        return failure instanceof StoreException ? refusal(Status.ABORTED, failure.getMessage()) : failure;
+        return switch (failure) {
+            case NoSuchElementException _ -> refusal(Status.NOT_FOUND, failure.getMessage());
+            case IllegalArgumentException _ -> refusal(Status.INVALID_ARGUMENT, failure.getMessage());
+            case RefusedRequestException _ -> refusal(Status.FAILED_PRECONDITION, failure.getMessage());
+            case StoreException _ -> refusal(Status.ABORTED, failure.getMessage());
+            default -> failure;
+        };
     }
 
     private static StatusRuntimeException refusal(Status status, @Nullable String why) {

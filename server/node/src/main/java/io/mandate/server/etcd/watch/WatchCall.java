@@ -300,10 +300,10 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
                 fragments.add(complete.toBuilder().clearEvents().setFragment(true));
                 bytes = 0;
             }
-            fragments.get(fragments.size() - 1).addEvents(event);
+            fragments.getLast().addEvents(event);
             bytes += size;
         }
-        fragments.get(fragments.size() - 1).setFragment(false);
+        fragments.getLast().setFragment(false);
         fragments.forEach(fragment -> send(fragment.build()));
     }
 

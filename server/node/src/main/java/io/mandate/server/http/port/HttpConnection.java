@@ -244,12 +244,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private Page.Response malformed(ChannelHandlerContext context, Throwable cause) {
-        int status = 400;
-        if (cause instanceof TooLongHttpLineException) {
-            status = 414;
-        } else if (cause instanceof TooLongHttpHeaderException) {
-            status = 431;
-        }
+        int status = switch (cause) {
+            case TooLongHttpLineException _ -> 414;
+            case TooLongHttpHeaderException _ -> 431;
+            default -> 400;
+        };
         count(status == 400 ? Refusals.Kind.MALFORMED : Refusals.Kind.TOO_LARGE, context, cause.getMessage());
         return Page.Response.text(status, "malformed request: " + cause.getMessage() + "\n");
     }

@@ -1,5 +1,6 @@
 package io.mandate.server.raft.codec;
 
+import io.mandate.raft.Command;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Entry;
 import io.mandate.raft.HardState;
@@ -8,7 +9,6 @@ import io.mandate.raft.TermStart;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.proposal.RequestBatch;
 import io.mandate.server.raft.proposal.UnreadableBatchException;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,22 +35,26 @@ public final class EntryCodec {
     private EntryCodec() {}
 
     public static byte[] write(Entry entry) {
-        if (entry.content() instanceof RequestBatch batch) {
-            // Fills in the batch's own header. An entry's term never changes, so doing this again is harmless.
-            ByteBuffer.wrap(batch.entry()).putLong(entry.term()).put(BATCH);
-            return batch.entry();
-        }
-        if (entry.content() instanceof Configuration configuration) {
-            ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + configurationBytes(configuration))
-                    .putLong(entry.term())
-                    .put(CONFIGURATION);
-            writeConfiguration(configuration, bytes);
-            return bytes.array();
-        }
-        return ByteBuffer.allocate(HEADER_BYTES)
-                .putLong(entry.term())
-                .put(TERM_START)
-                .array();
+        return switch (entry.content()) {
+            case RequestBatch batch -> {
+                // Fills in the batch's own header. An entry's term never changes, so doing this again is harmless.
+                ByteBuffer.wrap(batch.entry()).putLong(entry.term()).put(BATCH);
+                yield batch.entry();
+            }
+            case Configuration configuration -> {
+                ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + configurationBytes(configuration))
+                        .putLong(entry.term())
+                        .put(CONFIGURATION);
+                writeConfiguration(configuration, bytes);
+                yield bytes.array();
+            }
+            case TermStart _ ->
+                ByteBuffer.allocate(HEADER_BYTES)
+                        .putLong(entry.term())
+                        .put(TERM_START)
+                        .array();
+            case Command other -> throw new AssertionError("a command that is no batch: " + other);
+        };
     }
 
     /**

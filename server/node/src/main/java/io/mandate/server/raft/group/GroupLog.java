@@ -84,8 +84,7 @@ final class GroupLog {
      * @throws DamagedLogException if there is a gap between the snapshot and the log's first entry
      */
     Iterable<Entry> open(SegmentLog opened, Position last) {
-        if (!LogEntries.continues(
-                opened, group, last, context.options().dataDirectory())) {
+        if (!LogEntries.continues(opened, group, last, context.options().dataDirectory())) {
             opened.write(new LogBatch().reset(group, last.index() + 1));
         }
         writtenIndex = opened.lastIndex(group);
@@ -142,7 +141,7 @@ final class GroupLog {
                     group,
                     firstIndex,
                     ready.entries().stream().map(EntryCodec::write).toList());
-            written = ready.entries().get(ready.entries().size() - 1).position();
+            written = ready.entries().getLast().position();
             writtenIndex = written.index();
         }
         if (ready.needsDisk()) {

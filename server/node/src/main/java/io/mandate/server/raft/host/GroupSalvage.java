@@ -16,7 +16,6 @@ import io.mandate.server.raft.proposal.RequestBatch;
 import io.mandate.server.raft.snapshot.SalvagedSnapshot;
 import io.mandate.server.raft.snapshot.SnapshotFiles;
 import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -119,13 +118,16 @@ final class GroupSalvage {
 
     private void learnFrom(Request lost) {
         authVersion = Math.max(authVersion, lost.authVersion());
-        if (lost.command() instanceof Command.AuthFence fence) {
-            authVersion = Math.max(authVersion, fence.authVersion());
-        } else if (lost.command() instanceof AuthChange change && change.kind() == AuthChange.Kind.ENABLE) {
-            authVersion = Math.max(authVersion, keyspace.auth().version()) | 1;
-        } else if (lost.command() instanceof Command.RaiseRevision raise) {
-            RevisionClock raised = RevisionClock.INITIAL.above(raise.above(), raise.nowMicros(), raise.nowMicros());
-            lead = Math.max(lead, raised.lead());
+        switch (lost.command()) {
+            case Command.AuthFence fence -> authVersion = Math.max(authVersion, fence.authVersion());
+            case AuthChange change
+            when change.kind() == AuthChange.Kind.ENABLE ->
+                authVersion = Math.max(authVersion, keyspace.auth().version()) | 1;
+            case Command.RaiseRevision raise -> {
+                RevisionClock raised = RevisionClock.INITIAL.above(raise.above(), raise.nowMicros(), raise.nowMicros());
+                lead = Math.max(lead, raised.lead());
+            }
+            default -> {}
         }
     }
 

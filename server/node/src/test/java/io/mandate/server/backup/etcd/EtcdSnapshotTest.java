@@ -192,7 +192,7 @@ class EtcdSnapshotTest {
             ByteBuffer database = image().database();
             try {
                 read(BoltImage.sealed(database.put(at, (byte) ~database.get(at))));
-            } catch (IOException expected) {
+            } catch (IOException _) {
                 refused++;
             }
         }

@@ -212,7 +212,7 @@ class SalvageTest {
         flip(data.resolve("identity"), 5);
         List<Path> segments = files("log");
         flip(segments.get(1), 0);
-        flip(segments.get(segments.size() - 1), 64, 256);
+        flip(segments.getLast(), 64, 256);
         assertThat(forcedRevisions()).isEqualTo(WHOLE);
         assertLogged("salvage-damage", "identity is damaged");
         assertLogged("salvage-damage", "no tail marker at byte 256");

@@ -70,21 +70,20 @@ public final class Model {
 
     public void observe(Step step, StepAnswer answer) {
         revision = Math.max(revision, answer.revision());
-        if (step instanceof Step.Call call) {
-            answer.messages().forEach(message -> answers.put(call.call().name(), message));
-            observeCall(call, answer);
-        } else if (step instanceof Step.Finish finish) {
-            answer.messages().forEach(message -> answers.put(finish.name(), message));
-        } else if (step instanceof Step.WatchOpen open) {
-            watchersByStream.put(open.stream(), new TreeSet<>());
-        } else if (step instanceof Step.WatchClose close) {
-            watchersByStream.remove(close.stream());
-        } else if (step instanceof Step.WatchCreate create) {
-            answer.message(WatchResponse.class)
-                    .filter(created -> created.getCreated() && !created.getCanceled())
-                    .ifPresent(created -> watchers(create.stream()).add(created.getWatchId()));
-        } else if (step instanceof Step.WatchCancel cancel) {
-            watchers(cancel.stream()).remove(cancel.watchId());
+        switch (step) {
+            case Step.Call call -> {
+                answer.messages().forEach(message -> answers.put(call.call().name(), message));
+                observeCall(call, answer);
+            }
+            case Step.Finish finish -> answer.messages().forEach(message -> answers.put(finish.name(), message));
+            case Step.WatchOpen open -> watchersByStream.put(open.stream(), new TreeSet<>());
+            case Step.WatchClose close -> watchersByStream.remove(close.stream());
+            case Step.WatchCreate create ->
+                answer.message(WatchResponse.class)
+                        .filter(created -> created.getCreated() && !created.getCanceled())
+                        .ifPresent(created -> watchers(create.stream()).add(created.getWatchId()));
+            case Step.WatchCancel cancel -> watchers(cancel.stream()).remove(cancel.watchId());
+            default -> {}
         }
     }
 
@@ -103,13 +102,14 @@ public final class Model {
         if (!answer.isOk()) {
             return;
         }
-        if (call.request() instanceof CompactionRequest compaction) {
-            compactedRevision = Math.max(compactedRevision, compaction.getRevision());
-            deletionsToTheEnd.headSet(compactedRevision).clear();
-        } else if (call.request() instanceof TxnRequest transaction && deletesToTheEnd(transaction)) {
-            deletionsToTheEnd.add(answer.revision());
-        } else if (call.request() instanceof LeaseRevokeRequest revoke) {
-            leases.remove(revoke.getID());
+        switch (call.request()) {
+            case CompactionRequest compaction -> {
+                compactedRevision = Math.max(compactedRevision, compaction.getRevision());
+                deletionsToTheEnd.headSet(compactedRevision).clear();
+            }
+            case TxnRequest transaction when deletesToTheEnd(transaction) -> deletionsToTheEnd.add(answer.revision());
+            case LeaseRevokeRequest revoke -> leases.remove(revoke.getID());
+            default -> {}
         }
         answer.message(LeaseGrantResponse.class).ifPresent(granted -> {
             leases.add(granted.getID());
