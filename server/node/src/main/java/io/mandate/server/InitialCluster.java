@@ -100,8 +100,8 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
 
     /**
      * Returns the identities (cluster id and member id) that this member may have in a data directory that must be
-     * migrated. A cluster of one has two, because {@code mandate dev} of 0.0.1 derived its ids from the URL on which it
-     * listened.
+     * migrated. A cluster of one has two, because {@code mandate dev} of 5c16062 derived its ids from the URL on which
+     * it listened.
      */
     List<ReplicaOptions> earlierPlaces(NodeOptions options) {
         InitialCluster asItListens = new InitialCluster(name, Map.of(name, options.listenPeerUrl()), token);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A backup file with its metadata. Its checksum has been verified, unless it comes from {@link #openUnchecked}. It is
- * in one of three formats: Mandate's {@link Backup}, the {@link BareSnapshot} of release 0.0.1, or etcd's
+ * in one of three formats: Mandate's {@link Backup}, the {@link BareSnapshot} of release 5c16062, or etcd's
  * {@link EtcdSnapshot}.
  *
  * @param clusterId 0 if the file does not say

@@ -16,8 +16,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that is the snapshot of one keyspace, without a header of its own. The data directories of 0.0.1 have such
- * files. A backup of 0.0.1 is such a snapshot too, followed by zeros up to a multiple of 512 bytes and the SHA-256 of
+ * A file that is the snapshot of one keyspace, without a header of its own. The data directories of 5c16062 have such
+ * files. A backup of 5c16062 is such a snapshot too, followed by zeros up to a multiple of 512 bytes and the SHA-256 of
  * all before.
  */
 public final class BareSnapshot {

@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
  * says how far the migration is, and that file is replaced atomically:
  *
  * <ol>
- *   <li>Format 3. The new files are written to a subdirectory, fsynced and read back. No old file changes, so 0.0.1 can
- *       still start. What an earlier attempt has left is deleted first, as it may be out of date.
+ *   <li>Format 3. The new files are written to a subdirectory, fsynced and read back. No old file changes, so 5c16062
+ *       can still start. What an earlier attempt has left is deleted first, as it may be out of date.
  *   <li>{@link #UNFINISHED}, on which no node starts. The old files are deleted, and the new ones take their places.
  *       Each of these steps can be repeated.
- *   <li>The present format. No old file is left on which 0.0.1 could start, and hand out the same tokens again.
+ *   <li>The present format. No old file is left on which 5c16062 could start, and hand out the same tokens again.
  * </ol>
  *
  * The file {@code lock} is the same in both formats, and {@code members} only gets its label.
@@ -54,8 +54,8 @@ public final class Migration {
     private static final String UNFINISHED = "'half migrated: start the newest release again'";
 
     /**
-     * The property of the identity file in which an unfinished migration by release 0.0.2 has stored the format of the
-     * new files.
+     * The property of the identity file in which an unfinished migration by release 1230f2af has stored the format of
+     * the new files.
      */
     private static final String NEXT_FORMAT = "next-format";
 
@@ -249,7 +249,7 @@ public final class Migration {
     }
 
     /**
-     * Replaces the identity file with one in the format {@link #UNFINISHED}, after which 0.0.1 cannot start. The
+     * Replaces the identity file with one in the format {@link #UNFINISHED}, after which 5c16062 cannot start. The
      * directory keeps its unique id (incarnation), because the other members know that id, and would refuse another.
      */
     private void commit(Map<String, String> old) {

@@ -53,7 +53,7 @@ class RestoreTest {
                 null);
     }
 
-    /** As 0.0.2 leaves it after a restore with {@code --bump-revision}. */
+    /** As 1230f2af leaves it after a restore with {@code --bump-revision}. */
     private static Keyspace at(long revision) {
         Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
         keyspace.apply(1, 1, Request.of(new RestorePlan(revision - 1, false, false)));

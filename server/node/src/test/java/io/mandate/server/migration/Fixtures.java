@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** The files that 0.0.1 wrote. The README beside them says what they contain. */
+/** The files that 5c16062 wrote. The README beside them says what they contain. */
 final class Fixtures {
     static final String TOKEN = "etcd-cluster";
     static final String FIRST_SEGMENT = "log/0000000000000001.log";

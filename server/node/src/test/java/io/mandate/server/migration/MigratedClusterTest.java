@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of 0.0.1 that were killed under load: their logs differ in length, and one has conflicting tails. */
+/** Three nodes of 5c16062 that were killed under load: their logs differ in length, and one has conflicting tails. */
 @Tag("integration")
 @Timeout(120)
 class MigratedClusterTest {

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node on the files of 0.0.1 answers as the node that wrote them did. */
+/** A node on the files of 5c16062 answers as the node that wrote them did. */
 @Tag("integration")
 @Timeout(120)
 class MigratedNodeTest {
@@ -235,7 +235,7 @@ class MigratedNodeTest {
                 .hasMessageContaining("damaged or incomplete");
     }
 
-    /** The other member is silent to this node's hello, and sends its own, as a node of 0.0.1 does. */
+    /** The other member is silent to this node's hello, and sends its own, as a node of 5c16062 does. */
     @Test
     void anEmptyNodeDoesNotBeginAClusterBesideAnUnmigratedMember() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();

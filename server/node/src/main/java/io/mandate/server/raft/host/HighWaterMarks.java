@@ -57,8 +57,8 @@ final class HighWaterMarks {
     }
 
     /**
-     * Returns the lead of a keyspace's revision clock. If release 0.0.2 restored the keyspace, which recorded no lead,
-     * it is inferred from the revision.
+     * Returns the lead of a keyspace's revision clock. If release 1230f2af restored the keyspace, which recorded no
+     * lead, it is inferred from the revision.
      */
     static long leadOf(Keyspace keyspace) {
         return keyspace.revisionClock().covering(keyspace.revision(), 0).lead();

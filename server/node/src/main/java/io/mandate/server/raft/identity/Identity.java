@@ -295,7 +295,7 @@ public final class Identity implements AutoCloseable {
 
     /**
      * Returns whether {@code --force-new-cluster} may have created this cluster, in which case the node's flags still
-     * name the lost one. Release 0.0.2 did not record that, so for its directories the result is true if the stored
+     * name the lost one. Release 1230f2af did not record that, so for its directories the result is true if the stored
      * peer URL equals the configured one.
      */
     boolean mayBeForced(ReplicaOptions flags) {

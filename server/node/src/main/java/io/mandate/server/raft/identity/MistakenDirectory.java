@@ -116,7 +116,7 @@ final class MistakenDirectory {
 
     /**
      * Whether a directory has the identity of this very node. Other nodes' directories do not count, since they may be
-     * anywhere. Release 0.0.1 stored only the member id, so that is compared too.
+     * anywhere. Release 5c16062 stored only the member id, so that is compared too.
      */
     private boolean hasThisName(Path place) {
         Map<String, String> identity = identityIn(place);

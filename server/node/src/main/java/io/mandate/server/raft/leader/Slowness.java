@@ -2,7 +2,6 @@ package io.mandate.server.raft.leader;
 
 import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.transport.PeerNetwork;
-import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
@@ -15,8 +14,8 @@ import java.util.function.LongSupplier;
  * time, in nanoseconds, that a write of the member's log takes at present, or for which another of its threads has been
  * blocked. Thread-safe.
  *
- * <p>An empty request only asks whether the member runs, and a stalled member fails it. A request of one byte asks for the
- * slowness, and the answer has eight bytes.
+ * <p>An empty request only asks whether the member runs, and a stalled member fails it. A request of one byte asks for
+ * the slowness, and the answer has eight bytes.
  */
 public final class Slowness {
     /** The slowness of a member that is stalled. */

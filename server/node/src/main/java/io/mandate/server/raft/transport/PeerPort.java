@@ -297,7 +297,8 @@ final class PeerPort {
                 reject(context, apart.member(), reason);
                 if (apart.member() != 0) {
                     // An obsolete node may close this node's connections without a reason, so the refusal is reported
-                    // here. A node with an empty disk must learn that the cluster exists, or it would bootstrap another.
+                    // here. A node with an empty disk must learn that the cluster exists, or it would bootstrap
+                    // another.
                     endpoint.notifyListeners(listener -> listener.refused(apart.member(), reason));
                 }
             }
@@ -367,8 +368,7 @@ final class PeerPort {
                             rivalsOf(hello).forEach(rival -> replace(rival, hello));
                             members.put(context.channel(), this);
                             context.channel().closeFuture().addListener(closed -> members.remove(context.channel()));
-                            context.writeAndFlush(
-                                    Frame.hello(context.alloc(), Frame.KIND_WELCOME, endpoint.hello()));
+                            context.writeAndFlush(Frame.hello(context.alloc(), Frame.KIND_WELCOME, endpoint.hello()));
                             context.pipeline().addLast(new FrameChecksums());
                             context.channel().config().setAutoRead(true);
                         }
