@@ -3,15 +3,24 @@ package io.mandate.verify.upgrade;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import io.mandate.election.DistributedLock;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.LockHandle;
+import io.mandate.etcdapi.ClusterGrpc;
+import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.MaintenanceGrpc;
+import io.mandate.etcdapi.MandateMetadata;
+import io.mandate.etcdapi.MemberAddRequest;
+import io.mandate.etcdapi.MemberListRequest;
 import io.mandate.etcdapi.MoveLeaderRequest;
 import io.mandate.etcdapi.ResponseHeader;
 import io.mandate.etcdapi.StatusRequest;
+import io.mandate.etcdapi.TxnRequest;
+import io.mandate.server.FreePorts;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdStore;
 import io.mandate.verify.faults.FaultLoop;
@@ -34,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster goes from a release to the present build, one node after the other. Group 0 has the load of the history
+ * A cluster goes from the release to the present build, one node after the other. Group 0 has the load of the history
  * checker. In group 1, two candidates take turns.
  */
 @Tag("servers")
@@ -53,6 +62,7 @@ class RollingUpgradeTest {
     @Timeout(600)
     void noAcknowledgedWriteIsLostAndTokensKeepGrowing(@TempDir Path directory) throws Exception {
         ReleasedBuild released = ReleasedBuild.find();
+        int unusedPort = FreePorts.one();
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try (ProcessCluster cluster = ProcessCluster.of(
                                 released.server(), 3, directory, "--groups", "2", "--snapshot-count", "200")
@@ -73,7 +83,7 @@ class RollingUpgradeTest {
             FaultLoop.Report report = FaultLoop.run(
                     cluster,
                     new FaultLoop.Options(List.of(), 1, CLIENTS, KEYS, 1_000, false, 1),
-                    () -> upgrade(cluster, released));
+                    () -> upgrade(cluster, released, unusedPort));
             upgraded = true;
             for (Future<Boolean> candidate : candidates) {
                 candidate.get();
@@ -96,7 +106,7 @@ class RollingUpgradeTest {
         return true;
     }
 
-    private void upgrade(ProcessCluster cluster, ReleasedBuild released) {
+    private void upgrade(ProcessCluster cluster, ReleasedBuild released, int unusedPort) {
         awaitProgress(cluster, 0);
         for (int index = 0; index < cluster.size(); index++) {
             ClusterNode node = cluster.node(index);
@@ -116,7 +126,39 @@ class RollingUpgradeTest {
                 }
                 awaitProgress(cluster, leader);
             }
+            if (index == 0) {
+                addMemberThatNeverStarts(cluster, unusedPort);
+            }
         }
+    }
+
+    /**
+     * Makes the nodes of the release fall back to peer protocol 2, which the present build does not speak. They then
+     * send batches of format 1, and refuse to raise the revision.
+     */
+    private static void addMemberThatNeverStarts(ProcessCluster cluster, int unusedPort) {
+        ClusterNode old = cluster.node(cluster.size() - 1);
+        MemberAddRequest learner = MemberAddRequest.newBuilder()
+                .addPeerURLs("http://127.0.0.1:" + unusedPort)
+                .setIsLearner(true)
+                .build();
+        Metadata noEffect = new Metadata();
+        noEffect.put(MandateMetadata.REVISION_ABOVE, "0");
+        eventually("the release falls back", () -> {
+            try {
+                var members = ClusterGrpc.newBlockingStub(old.channel()).withDeadlineAfter(10, TimeUnit.SECONDS);
+                if (members.memberList(MemberListRequest.getDefaultInstance()).getMembersCount() == cluster.size()) {
+                    members.memberAdd(learner);
+                }
+                KVGrpc.newBlockingStub(old.channel())
+                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(noEffect))
+                        .withDeadlineAfter(10, TimeUnit.SECONDS)
+                        .txn(TxnRequest.getDefaultInstance());
+                return false;
+            } catch (StatusRuntimeException refused) {
+                return String.valueOf(refused.getMessage()).contains("has not been reached");
+            }
+        });
     }
 
     private static void moveLeader(ProcessCluster cluster, int group, int target) {
