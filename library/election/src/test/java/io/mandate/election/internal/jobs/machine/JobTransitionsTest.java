@@ -478,6 +478,28 @@ class JobTransitionsTest {
                 .containsEntry("a", new JobHealth(ScheduleHealth.State.RUNNING, "its work to return", slot, false));
     }
 
+    /** The cut-off run leaves a claim without an end in the slot record, with the token of the leader. */
+    @Test
+    void aFollowerRequestsAJobThatTheLeaderHasClosedInTheMiddleOfARun() {
+        Script leader = new Script()
+                .leading("a", "b")
+                .second(10)
+                .answerAll()
+                .on(new JobsEvent.Closing("a", true))
+                .second(30)
+                .finish("a", JobRun.Result.CUT_OFF, Optional.empty())
+                .answerAll();
+        assertThat(leader.stateOf("a")).isEqualTo("closed");
+        assertThat(leader.machine.keepsLeading()).isTrue();
+
+        Script follower = leader.follower().open("a", true);
+        for (int second = 31; second <= 60; second++) {
+            follower.second(second).answerAll();
+        }
+
+        assertThat(follower.effects()).endsWith("RequestHandOver");
+    }
+
     @Test
     void aDefectStopsOnlyItsJob() {
         Script script = new Script()

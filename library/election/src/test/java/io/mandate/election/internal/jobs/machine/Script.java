@@ -252,6 +252,15 @@ final class Script {
                         Objects.requireNonNull(store.get("a")).value()))));
     }
 
+    /** Returns another candidate, which finds this one's records at this time, and this one as its leader. */
+    Script follower() {
+        Script follower = new Script().leaderElsewhere(TOKEN);
+        follower.store.putAll(store);
+        follower.revision = revision;
+        follower.now = now;
+        return follower;
+    }
+
     Script leaderElsewhere(long token) {
         leader = token;
         return this;
