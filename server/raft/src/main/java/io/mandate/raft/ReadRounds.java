@@ -65,10 +65,7 @@ final class ReadRounds {
         return NONE;
     }
 
-    /**
-     * The round that a rejection confirms, or none if this leader has not begun it. Older releases echo the round of an
-     * earlier term's request, which must not confirm future reads.
-     */
+    /** The round that a rejection confirms, or none if this leader has not begun it: it would confirm future reads. */
     long confirmedBy(Message.AppendRejection rejection) {
         return rejection.round() <= round ? rejection.round() : NONE;
     }

@@ -85,7 +85,7 @@ public sealed interface Command
 
     /**
      * Raises the keyspace's revision to the current value of the {@link RevisionClock}, after advancing that clock past
-     * {@code above} if necessary. It has no effect if the revision already exceeds {@code above}. Needs batch format 2.
+     * {@code above} if necessary. It has no effect if the revision already exceeds {@code above}.
      *
      * @param above the number that the revision must exceed, from 0 to {@link RevisionClock#ABOVE_MAX}
      * @param nowMicros the proposer's time since 1970

@@ -7,9 +7,6 @@ import org.jspecify.annotations.Nullable;
  * it serves clients. Above all it raises its revision: the lost store went on after the backup, and handed out
  * revisions as fencing tokens, which must not be repeated.
  *
- * <p>Release 0.0.2 would compute a different revision from the same plan. That release refuses to decode
- * {@code origin}, so it cannot join a cluster that a later release has restored, and never diverges from it.
- *
  * @param bump how much the revision grows: 0 to {@link #BUMP_MAX}, or {@link #BY_CLOCK}
  * @param markCompacted whether history is compacted at the new revision, so that watchers of the lost store read again
  * @param keepLeases whether leases and their keys stay. Candidates then keep the tokens that they had in the backup

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestCodec {
     /**
      * A marker that is written before the origin of a {@code RestorePlan}, where the bump is expected. It is not a
-     * valid bump, so release 0.0.2 refuses such a plan, which it would finish with a different revision.
+     * valid bump, and so tells such a plan from a stored one without an origin.
      */
     private static final long WITH_ORIGIN = -2;
 

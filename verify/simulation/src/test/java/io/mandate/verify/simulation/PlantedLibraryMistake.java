@@ -141,15 +141,15 @@ public enum PlantedLibraryMistake {
             "renewNow",
             Mistakes.Nothing.class,
             "E3"),
-    /** A fence compares only tokens, as in 0.0.3. */
+    /** A fence compares only tokens. */
     TERMS_HAVE_NO_WRITER(ChangeSimulation.class, "internal.TermOrigin", "writer", Zero.class, "E12"),
     /** A fence tells equal tokens apart, and accepts every larger one. */
     ANY_COUNTER_COUNTS_UP(
             ChangeSimulation.class, "internal.TermOrigin", "isForeignTo", Mistakes.AlwaysFalse.class, "Flapping"),
-    /** A refused candidate campaigns again at once, as in 0.0.3. */
+    /** A refused candidate campaigns again at once. */
     REFUSED_LEADER_SPINS(
             ChangeSimulation.class, "internal.elections.candidate.Refusals", "pauseNanos", Zero.class, "Back-off"),
-    /** A leader believes a record that was rolled back, as in 0.0.3. */
+    /** A leader believes a record that was rolled back. */
     LEADER_FORGETS_ITS_RUN(ChangeSimulation.class, "internal.jobs.machine.OwnRun", "lostFrom", Empty.class, "Own slot"),
     MOVE_LEAVES_THE_JOBS(ChangeSimulation.class, "internal.moves.NameMove", "copy", Done.class, "Slot lost"),
     /** Without a departure the source never counts as drained, so no term begins in the target. */

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two cases are excused and counted: two stores have drawn the same id for their counters, or a move without a
  * source has to be given the resource's token. In one seed of six, the first deployment has instances that see no moves
- * and compare only tokens, as those of 0.0.3 do.
+ * and compare only tokens, so that the resources have fences without a writer, as in old stored data.
  */
 public final class ChangeSimulation {
     private static final List<String> NAMES = List.of("shop", "market");
@@ -64,7 +64,7 @@ public final class ChangeSimulation {
 
     private final VirtualTime time = new VirtualTime();
     private final Scene scene;
-    private final boolean oldRelease;
+    private final boolean byTokens;
     private final Application application;
     private final List<RestorableStore> stores = new ArrayList<>();
     private final Map<RestorableStore, List<Backup>> backups = new HashMap<>();
@@ -99,14 +99,14 @@ public final class ChangeSimulation {
                 ttl,
                 random.nextInt(3) == 0,
                 new TreeMap<>());
-        this.oldRelease = scene.oneIn(6);
+        this.byTokens = scene.oneIn(6);
         for (String name : List.of("east", "west")) {
             stores.add(new RestorableStore(name, time, random, ttl));
         }
         boolean timed = scene.quiet() && stores.stream().noneMatch(RestorableStore::isEmulated);
         Optional<LockedCalls> locks =
-                !oldRelease && scene.oneIn(3) ? Optional.of(new LockedCalls(scene, timed)) : Optional.empty();
-        this.application = new Application(scene, !oldRelease, locks);
+                !byTokens && scene.oneIn(3) ? Optional.of(new LockedCalls(scene, timed)) : Optional.empty();
+        this.application = new Application(scene, !byTokens, locks);
         this.failedMoves = new FailedMoves(scene, application);
         this.replicas = random.nextInt(1, 4);
         this.deployment =
@@ -136,7 +136,7 @@ public final class ChangeSimulation {
         scene.trace()
                 .event("all", "TTL %s, quiet %s, resources %s", scene.ttl(), scene.quiet(), application.resources());
         for (int i = 0; i < replicas; i++) {
-            start(deployment, oldRelease && (i == 0 || scene.oneIn(2)) ? Build.OLD_RELEASE : Build.TODAY);
+            start(deployment, byTokens && (i == 0 || scene.oneIn(2)) ? Build.WITHOUT_COUNTERS : Build.TODAY);
         }
         settle(false);
         int changes = scene.random().nextInt(1, 4);
@@ -150,8 +150,8 @@ public final class ChangeSimulation {
             }
             beginFaults();
             pass(3);
-            // The old release is safe on one counter only, which a move away from it does not touch.
-            change(oldRelease && i == 0 ? 0 : scene.random().nextInt(11));
+            // Comparing only tokens is safe on one counter only, which a move away from it does not touch.
+            change(byTokens && i == 0 ? 0 : scene.random().nextInt(11));
         }
     }
 
@@ -291,7 +291,7 @@ public final class ChangeSimulation {
         Optional<Deployment> source = Optional.of(from).filter(other -> !other.sharesElectionWith(to));
         Deployment moving = to.with(Optional.of(new Move(name, source, aboveToken, List.of())));
         application.resources().forEach(resource -> resource.invite(to));
-        boolean lasting = source.equals(Optional.of(deployment)) && !oldRelease && scene.oneIn(2);
+        boolean lasting = source.equals(Optional.of(deployment)) && !byTokens && scene.oneIn(2);
         if (scene.random().nextBoolean()) {
             roll(moving, lasting);
         } else {
@@ -317,7 +317,8 @@ public final class ChangeSimulation {
         }
         if (scene.oneIn(3)) {
             announce("restarts of an old deployment", deployment);
-            Instance late = start(deployment, old.getFirst().isOfOldRelease() ? Build.OLD_RELEASE : Build.TODAY);
+            Instance late =
+                    start(deployment, old.getFirst().comparesOnlyTokens() ? Build.WITHOUT_COUNTERS : Build.TODAY);
             stragglers.add(late);
             pass(6);
             if (!lasting) {

@@ -19,9 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * All that the simulation uses of counters and moves. The other classes also compile against 0.0.3, which has neither.
- */
+/** All that the simulation uses of counters and moves. */
 final class Counters {
     private Counters() {}
 
@@ -88,13 +86,13 @@ final class Counters {
         return id != 0 && id == TermOrigin.counterOf(Fence.of(other).writer());
     }
 
-    /** Decides as a guard of 0.0.3 does, and returns the fence as today's guards read it afterwards. */
+    /** Decides by the token alone, and returns a fence without a writer. */
     static Fence admitByToken(Fence fence, String resource, Term term) {
         Fence admitted = new Fence(fence.election(), fence.token()).admit(resource, term);
         return new Fence(admitted.election(), admitted.token(), Fence.WRITER_UNKNOWN);
     }
 
-    /** Hides the counters and moves of a store, so that its candidates take their tokens as those of 0.0.3 do. */
+    /** Hides the counters and moves of a store, so that its candidates take the versions of their keys as tokens. */
     static LeaseStore hiddenIn(LeaseStore store) {
         return new ForwardingStore(store) {
             @Override

@@ -25,8 +25,8 @@ final class Instance {
     /** What an instance is. */
     enum Build {
         TODAY,
-        /** Knows neither counters nor moves, as 0.0.3. */
-        OLD_RELEASE,
+        /** Knows neither counters nor moves. */
+        WITHOUT_COUNTERS,
         /** An operator's command: it makes the move, and exits. */
         COMMAND,
         /** A command with a short timeout, which is not repeated. */
@@ -128,7 +128,7 @@ final class Instance {
         connections.add(connection);
         LeaseStore store = to.withLeases(connection, started);
         LeaseStore traced = scene.trace().requests(started + " " + to, store);
-        return new InterceptedStore(build == Build.OLD_RELEASE ? Counters.hiddenIn(traced) : traced) {
+        return new InterceptedStore(build == Build.WITHOUT_COUNTERS ? Counters.hiddenIn(traced) : traced) {
             @Override
             protected <A> CompletionStage<A> intercept(Request request, Supplier<CompletionStage<A>> send) {
                 if (livesIn(started) && requestsUntilCrash > 0 && --requestsUntilCrash == 0) {
@@ -152,7 +152,7 @@ final class Instance {
 
     private void join(VirtualScheduler started, LeaseStore store) {
         ready = true;
-        if ((build != Build.TODAY && build != Build.OLD_RELEASE) || retired) {
+        if ((build != Build.TODAY && build != Build.WITHOUT_COUNTERS) || retired) {
             retire();
             return;
         }
@@ -270,7 +270,7 @@ final class Instance {
         return process == started;
     }
 
-    boolean isOfOldRelease() {
-        return build == Build.OLD_RELEASE;
+    boolean comparesOnlyTokens() {
+        return build == Build.WITHOUT_COUNTERS;
     }
 }

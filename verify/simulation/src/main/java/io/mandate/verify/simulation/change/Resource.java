@@ -83,7 +83,7 @@ final class Resource {
 
     private boolean guarded(Instance writer, Term term, String operation) {
         if (file == null) {
-            fence = writer.isOfOldRelease() ? Counters.admitByToken(fence, name, term) : fence.admit(name, term);
+            fence = writer.comparesOnlyTokens() ? Counters.admitByToken(fence, name, term) : fence.admit(name, term);
             return true;
         }
         boolean[] ran = {false};

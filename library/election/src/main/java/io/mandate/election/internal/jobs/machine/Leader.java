@@ -42,8 +42,8 @@ import java.util.function.Predicate;
  * <p>A leader first writes its token into the job's record, so no earlier term can write there any more. Then it does
  * what {@link JobRules#step} says. A run takes four compare-and-set writes. The first marks the run as begun in the
  * {@link JobRecord}, and fails if an operator has paused the job. The second claims the slot in the {@link SlotRecord},
- * which only one leader of any release can do. After the work, two more writes store the run's end in both records, in
- * the same order. If another term has written in between, the leader reads both again.
+ * which only one leader can do. After the work, two more writes store the run's end in both records, in the same order.
+ * If another term has written in between, the leader reads both again.
  *
  * <p>A run on an operator's behalf also begins while the job is paused, and writes only the job's record.
  *
