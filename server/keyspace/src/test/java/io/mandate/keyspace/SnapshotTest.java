@@ -211,7 +211,9 @@ class SnapshotTest {
     @Test
     void aSnapshotOfVersionOneIsReadable() {
         Store store = smallStore();
-        assertThat(HexFormat.of().formatHex(bytes(store.keyspace))).isEqualTo(GOLDEN);
+        byte[] asVersionTwo =
+                ByteBuffer.wrap(HexFormat.of().parseHex(GOLDEN)).putInt(8, 2).array();
+        assertThat(bytes(store.keyspace)).isEqualTo(asVersionTwo);
 
         KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);
         for (byte b : HexFormat.of().parseHex(GOLDEN)) {

@@ -112,7 +112,7 @@ public final class KeyspaceSnapshot implements AutoCloseable {
             frameNumber = 0;
             return Optional.of(ByteBuffer.allocate(SnapshotFormat.PREAMBLE_BYTES)
                     .put(SnapshotFormat.MAGIC)
-                    .putInt(SnapshotFormat.versionOf(open.captured()))
+                    .putInt(SnapshotFormat.VERSION)
                     .array());
         }
         int payloadMax = SnapshotFormat.FRAME_BYTES_MAX - SnapshotFormat.FRAME_HEADER_BYTES;

@@ -1,11 +1,7 @@
 package io.mandate.keyspace.snapshot;
 
-import io.mandate.keyspace.api.Alarm;
-import io.mandate.keyspace.api.RestorePlan;
-import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.codec.Sink;
 import io.mandate.keyspace.index.Version;
-import io.mandate.keyspace.state.CapturedState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
@@ -24,8 +20,8 @@ import java.util.zip.CRC32C;
  * BASE records are the keys that were last changed before the compacted revision and existed at it. CHANGE records are
  * the history from the compacted revision on, including deletes. The keys of each lease follow from them.
  *
- * <p>Version 2 adds the two clocks, the end of a lease, the origin of a restore and the alarm DIVERGED. A state without
- * any of them is written as version 1.
+ * <p>Version 2 adds the two clocks, the end of a lease, the origin of a restore and the alarm DIVERGED. A snapshot of
+ * version 1 has none of them, and is read in the same way.
  */
 final class SnapshotFormat {
     static final byte[] MAGIC = "MNDTSNAP".getBytes(StandardCharsets.US_ASCII);
@@ -54,15 +50,6 @@ final class SnapshotFormat {
     static final int CLOCK = 13;
 
     private SnapshotFormat() {}
-
-    static int versionOf(CapturedState state) {
-        RestorePlan restorePlan = state.restorePlan();
-        boolean needsSecond = state.leaseClockNanos() != 0
-                || !state.revisionClock().equals(RevisionClock.INITIAL)
-                || (restorePlan != null && restorePlan.origin() != null)
-                || state.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.DIVERGED);
-        return needsSecond ? 2 : 1;
-    }
 
     /** Whether clients can read what a record of this type holds. */
     static boolean isData(int type) {
