@@ -18,6 +18,11 @@
       <groupId>io.mandate</groupId>
       <artifactId>mandate-election</artifactId>
     </dependency>
+    <!-- 0.3 MB. Json needs 2.12 or later, for the limit of nesting. -->
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

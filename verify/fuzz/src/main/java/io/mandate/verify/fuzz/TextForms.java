@@ -1,19 +1,13 @@
 package io.mandate.verify.fuzz;
 
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
 import io.mandate.election.Schedule;
 import io.mandate.election.Term;
 import io.mandate.election.spi.TermText;
 import io.mandate.store.support.Json;
-import java.io.IOException;
-import java.io.StringReader;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The answers of stores in JSON, schedules, terms as texts, and the names of tables. */
@@ -37,20 +31,10 @@ final class TextForms {
                 " [ ] "));
     }
 
-    /** Gson must accept it too, and any text must survive being written as a string. */
+    /** Any text must survive being written as a string. */
     private static void readJson(String text) {
         Form.requireEqual(text, Json.parse(Json.write(Map.of("text", text))).text("text"));
         Json.parse(text).elements();
-        try (JsonReader gson = new JsonReader(new StringReader(text))) {
-            gson.setStrictness(Strictness.STRICT);
-            gson.skipValue();
-            Form.requireEqual(JsonToken.END_DOCUMENT, gson.peek());
-        } catch (IOException refused) {
-            // Gson takes a long number for a word, which it refuses.
-            if (!Pattern.compile("[0-9]{19}").matcher(text).find()) {
-                throw new AssertionError("only Gson refuses " + text, refused);
-            }
-        }
     }
 
     static List<Form> cron() {

@@ -70,7 +70,7 @@ class JsonTest {
         Json read = Json.parse(json);
         assertThat(read.text("object", "a")).isEqualTo(every.toString());
         assertThat(read.text("\"name\"\n")).isEqualTo("value");
-        assertThat(json).startsWith("{\"\\\"name\\\"\\u000a\":\"value\",\"none\":{},\"object\":{\"a\":\"🙂\\u0000");
+        assertThat(json).startsWith("{\"\\\"name\\\"\\n\":\"value\",\"none\":{},\"object\":{\"a\":\"🙂\\u0000");
     }
 
     @ParameterizedTest
@@ -107,6 +107,8 @@ class JsonTest {
                 "+1",
                 "1e",
                 "NaN",
+                "TRUE",
+                "[1] // remark",
                 "'a'",
                 "1 2",
                 "{} {}",
@@ -115,18 +117,31 @@ class JsonTest {
     void whatIsNoJsonIsRefused(String text) {
         assertThatThrownBy(() -> Json.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageMatching("unexpected '(?s:.)' at character \\d+|it ends too early");
+                .hasMessageMatching("it is malformed, .* at line \\d+ column \\d+");
     }
 
     @Test
-    void thePlaceOfAMistakeIsNamed() {
-        assertThatThrownBy(() -> Json.parse("{\"a\": <")).hasMessage("unexpected '<' at character 6");
+    void aMistakeIsNamedByItsPlaceAndNotQuoted() {
+        assertThatThrownBy(() -> Json.parse("{\n\"secret\": \"\\uhush\"}"))
+                .hasMessageContaining("at line 2 column")
+                .hasMessageNotContainingAny("secret", "hush")
+                .hasNoCause();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"9007199254740993", "-9223372036854775808", "18446744073709551615", "-0", "0.10"})
+    void aNumberKeepsEachDigit(String number) {
+        Json json = Json.parse("[" + number + "]");
+
+        assertThat(json.text("0")).isEqualTo(number);
+        assertThat(json.get("1")).isSameAs(Json.ABSENT);
+        assertThat(Json.write(Map.of("a", json))).isEqualTo("{\"a\":[" + number + "]}");
     }
 
     @Test
     void aHundredLevelsAreReadAndMoreAreRefused() {
         assertThat(Json.parse("[".repeat(100) + "]".repeat(100)).text()).isEmpty();
-        assertThatThrownBy(() -> Json.parse("[".repeat(100_000)))
+        assertThatThrownBy(() -> Json.parse("[".repeat(101) + "]".repeat(101)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("100 levels");
     }
