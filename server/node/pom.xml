@@ -42,7 +42,7 @@
       <groupId>io.mandate</groupId>
       <artifactId>mandate-console</artifactId>
     </dependency>
-    <!-- For the console, which asks the library what its keys mean, and for io.mandate.text. -->
+    <!-- For the console, which asks the library what its keys mean. -->
     <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-election</artifactId>

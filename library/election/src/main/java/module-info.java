@@ -28,7 +28,6 @@ module io.mandate.election {
     exports io.mandate.election.store;
     exports io.mandate.election.store.records;
     exports io.mandate.text to
-            io.mandate.server,
             io.mandate.store.azure,
             io.mandate.store.etcd,
             io.mandate.store.jdbc,

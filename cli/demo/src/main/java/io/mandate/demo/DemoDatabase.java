@@ -34,7 +34,7 @@ final class DemoDatabase implements DataSource {
         String file = environment.getOrDefault("MANDATE_JDBC_PASSWORD_FILE", "");
         if (!file.isEmpty()) {
             login.setProperty(
-                    "password", TextFile.read(Path.of(file), PASSWORD_BYTES_MAX).firstLine());
+                    "password", TextFile.firstLine(Path.of(file), PASSWORD_BYTES_MAX));
         }
         return DriverManager.getConnection(address, login);
     }

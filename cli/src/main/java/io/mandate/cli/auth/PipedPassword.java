@@ -17,7 +17,7 @@ final class PipedPassword {
 
     static String read(InputStream in) {
         try {
-            return TextFile.of("the password on standard input", firstLine(in)).firstLine();
+            return TextFile.decode("the password on standard input", firstLine(in));
         } catch (IOException failed) {
             throw new SettingException("standard input cannot be read: " + failed.getMessage());
         } catch (IllegalArgumentException unreadable) {
@@ -25,32 +25,15 @@ final class PipedPassword {
         }
     }
 
-    /**
-     * Reads the bytes of the first line. The line end is looked for in the decoded text, because in UTF-16 a newline
-     * byte may also be half of another character.
-     */
     private static byte[] firstLine(InputStream in) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        int previous = 0;
-        for (int next = in.read(); next >= 0; next = in.read()) {
+        for (int next = in.read(); next >= 0 && next != '\n' && next != '\r'; next = in.read()) {
             bytes.write(next);
             if (bytes.size() > BYTES_MAX) {
                 throw new SettingException(
                         "the first line of standard input has more than " + BYTES_MAX + " bytes: is it the password?");
             }
-            if ((isLineEnd(next) || isLineEnd(previous))
-                    && TextFile.of("standard input", bytes.toByteArray())
-                            .lenientText()
-                            .chars()
-                            .anyMatch(PipedPassword::isLineEnd)) {
-                break;
-            }
-            previous = next;
         }
         return bytes.toByteArray();
-    }
-
-    private static boolean isLineEnd(int character) {
-        return character == '\n' || character == '\r';
     }
 }

@@ -61,7 +61,7 @@ final class UrlDataSource implements DataSource {
             throw new SettingException(PASSWORD + " and " + PASSWORD_FILE + " are both set: unset one of them");
         }
         try {
-            return TextFile.read(Path.of(file), PASSWORD_FILE_BYTES_MAX).firstLine();
+            return TextFile.firstLine(Path.of(file), PASSWORD_FILE_BYTES_MAX);
         } catch (IllegalArgumentException unreadable) {
             throw new SettingException(PASSWORD_FILE + ": " + unreadable.getMessage());
         }

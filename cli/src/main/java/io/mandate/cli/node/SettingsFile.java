@@ -73,7 +73,6 @@ final class SettingsFile {
     private static final List<String> DIRECTORIES = List.of("data-dir", "default-data-dir", "snapshot-dir");
 
     private final Path file;
-    private final TextFile content;
     private final SettingNames names;
     private final Findings findings;
     private final Yaml yaml = new Yaml(new SafeConstructor(new LoaderOptions()));
@@ -82,7 +81,6 @@ final class SettingsFile {
 
     private SettingsFile(Path file, SettingNames names, Findings findings) {
         this.file = file;
-        this.content = TextFile.read(file, BYTES_MAX);
         this.names = names;
         this.findings = findings;
     }
@@ -99,7 +97,7 @@ final class SettingsFile {
     }
 
     private List<Setting> read() {
-        String text = content.lenientText();
+        String text = TextFile.read(file, BYTES_MAX);
         Matcher blank = OTHER_SPACE.matcher(text);
         if (blank.find()) {
             long line = text.substring(0, blank.end()).lines().count();
@@ -239,10 +237,6 @@ final class SettingsFile {
             throw noValue();
         }
         String text = scalar.getValue().replaceFirst("\n+$", "");
-        if (text.indexOf(TextFile.UNREADABLE) >= 0) {
-            throw new IllegalArgumentException(
-                    "cannot be read: " + content.unreadableIn(lineOf(node)).getMessage());
-        }
         if (scalar.isPlain() && text.equals("~") && DIRECTORIES.contains(name)) {
             throw new IllegalArgumentException(
                     "is ~, which YAML reads as nothing: give it a value, or remove the line");

@@ -264,24 +264,20 @@ class EtcdSettingsTest {
         assertThatThrownBy(() -> flags(flag)).hasMessageContaining(cause);
     }
 
-    @ParameterizedTest
-    @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16LE, false", "UTF-16BE, true"})
-    void aFileFromWindowsIsRead(String charset, boolean marked) throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("f"),
-                (marked ? "\uFEFF" : "") + "name: büro\r\ncors: http://a, http://b\r\n",
-                Charset.forName(charset));
+    @Test
+    void aFileOfNotepadIsRead() throws IOException {
+        Path file = Files.writeString(directory.resolve("f"), "\uFEFFname: büro\r\ncors: http://a, http://b\r\n");
         NodeOptions options = flags("--data-dir d --config-file " + file);
         assertThat(options.name()).isEqualTo("büro");
         assertThat(options.corsOrigins()).containsExactlyInAnyOrder("http://a", "http://b");
     }
 
-    @Test
-    void latin1IsHarmlessInACommentAndRefusedInAValue() throws IOException {
-        Path file = Files.writeString(directory.resolve("f"), "# Büro\nname: a\n", ISO_8859_1);
-        assertThat(flags("--config-file " + file).name()).isEqualTo("a");
-        Files.writeString(file, "\nname: büro\n", ISO_8859_1);
-        assertThatThrownBy(() -> flags("--config-file " + file)).hasMessageContainingAll("line 2", "save it as UTF-8");
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, line 2", "UTF-16, UTF-16", "UTF-16LE, UTF-16"})
+    void aFileInAnotherEncodingIsRefused(String charset, String cause) throws IOException {
+        Path file = Files.writeString(directory.resolve("f"), "\nname: büro\n", Charset.forName(charset));
+        assertThatThrownBy(() -> flags("--config-file " + file))
+                .hasMessageContainingAll(file.toString(), cause, "save it as UTF-8");
     }
 
     @Test

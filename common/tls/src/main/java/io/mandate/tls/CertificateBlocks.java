@@ -11,6 +11,9 @@ import java.util.regex.Pattern;
 /**
  * Parses the certificates in a PEM text. One damaged block fails the whole text, because a silently skipped CA
  * certificate would be noticed only when that CA's clients are refused.
+ *
+ * <p>{@code CertificateFactory.generateCertificates} cannot replace this class: it fails on a file that also has the
+ * private key, skips a block whose line BEGIN is damaged, and refuses a {@link NamelessCertificate}.
  */
 final class CertificateBlocks {
     private static final Pattern COMMENT = Pattern.compile("(?m)^#.*");

@@ -2,7 +2,6 @@ package io.mandate.tls;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -19,8 +18,8 @@ public final class PemFiles {
     /** The largest file that is read. It is enough for a revocation list with some hundred thousand certificates. */
     private static final int BYTES_MAX = 16 << 20;
 
-    /** What UTF-16 adds to a text in ASCII: zero bytes, and a byte order mark. */
-    private static final String TRACES_OF_UTF_16 = "\\x00|\\xFF\\xFE|\\xFE\\xFF";
+    /** A dash of a line BEGIN or END in UTF-16 of either byte order. The parsers would skip its block as a comment. */
+    private static final String WIDE_DASH = "\0-\0";
 
     /** Parses the content of a file. */
     public interface Parser<T> {
@@ -31,8 +30,8 @@ public final class PemFiles {
 
     /** See {@link Pem#keys}. */
     public static KeyManagerFactory keys(Path chain, Path key) {
-        String certificates = text(chain, content(chain));
-        String privateKey = text(key, content(key));
+        String certificates = text(chain.toString(), content(chain));
+        String privateKey = text(key.toString(), content(key));
         try {
             return Pem.keys(certificates, privateKey);
         } catch (GeneralSecurityException | IllegalArgumentException unusable) {
@@ -44,13 +43,13 @@ public final class PemFiles {
 
     /** Reads and parses a text in PEM. */
     public static <T> T read(Path file, Parser<T> parser) {
-        return parse(file, text(file, content(file)), parser);
+        return parse(file, text(file.toString(), content(file)), parser);
     }
 
     /** Reads and parses a file in PEM or DER. For DER, the parser gets one character per byte. */
     public static <T> T readPemOrDer(Path file, Parser<T> parser) {
         String content = content(file);
-        return parse(file, isDer(content) ? content : text(file, content), parser);
+        return parse(file, isDer(content) ? content : text(file.toString(), content), parser);
     }
 
     /** Reads and parses a file that is no text, such as a secret for HMAC. Each character is one byte. */
@@ -77,24 +76,28 @@ public final class PemFiles {
                 && content.charAt(1) <= 0x84;
     }
 
-    private static String text(Path file, String content) {
-        if (isDer(content)) {
-            throw new IllegalArgumentException(file + " is binary (DER or PKCS #12), not PEM: convert it with"
-                    + " 'openssl x509 -inform der', 'openssl pkey -inform der' or 'openssl pkcs12 -noenc'");
-        }
-        // Read PEM as UTF-8, after removing the zero bytes and byte order marks of UTF-16. Decoding it as UTF-16 could
-        // fail: a bundle may join files in both encodings, or have a single byte between them that shifts all later
-        // pairs.
-        String narrow = content.replaceAll(TRACES_OF_UTF_16, "");
-        if (narrow.contains("-----BEGIN ") || content.indexOf('\0') < 0) {
-            return decoded(narrow, StandardCharsets.UTF_8);
-        }
-        boolean isBigEndian = content.charAt(0) == 0 || content.charAt(0) == 0xFE;
-        return decoded(content, isBigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);
+    /**
+     * Decodes bytes that are not from a file as {@link #read} decodes a file.
+     *
+     * @param origin their name in messages
+     */
+    public static String decode(String origin, byte[] bytes) {
+        return text(origin, new String(bytes, StandardCharsets.ISO_8859_1));
     }
 
-    private static String decoded(String content, Charset charset) {
-        return new String(content.getBytes(StandardCharsets.ISO_8859_1), charset).replace("\uFEFF", "");
+    /**
+     * The blocks of PEM are ASCII, and the comments between them may be in any encoding (RFC 7468, section 2). A bundle
+     * that was joined from files of Windows' Notepad has a byte order mark before each of them.
+     */
+    private static String text(String origin, String content) {
+        if (isDer(content)) {
+            throw new IllegalArgumentException(origin + " is binary (DER or PKCS #12), not PEM: convert it with"
+                    + " 'openssl x509 -inform der', 'openssl pkey -inform der' or 'openssl pkcs12 -noenc'");
+        }
+        if (content.contains(WIDE_DASH)) {
+            throw new IllegalArgumentException(origin + " is in UTF-16, wholly or in part: save it as UTF-8");
+        }
+        return new String(content.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).replace("\uFEFF", "");
     }
 
     /** Reads a file into a string with one character per byte. */

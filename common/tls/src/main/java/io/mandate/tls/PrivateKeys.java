@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Parses private keys in PEM. The JVM reads only PKCS #8 (RFC 5208), so this class also converts PKCS #1 (RFC 8017) and
  * SEC 1 (RFC 5915), which the tools that set up clusters write.
+ *
+ * <p>No library call replaces this class. The JDK's {@code PEMDecoder} is a preview API in Java 25. Bouncy Castle's
+ * {@code PEMParser} needs three jars of 9.5 MB in each client of etcd or Kubernetes. Netty reads the two older forms only
+ * through Bouncy Castle.
  */
 public final class PrivateKeys {
     private static final Pattern PEM =

@@ -1,5 +1,5 @@
 /**
- * Text files as people save them, for the command, the server and the adapters of stores. Not for users. The package
+ * Text files as people save them, for the command and the adapters of stores. Not for users. The package
  * knows nothing of elections; it is in this module because every reader of secrets depends on the module.
  */
 @NullMarked

@@ -14,49 +14,39 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TextFileTest {
-    private static TextFile of(String text, String charset) {
-        return TextFile.of("input", text.getBytes(Charset.forName(charset)));
+    private static String decode(String text, String charset) {
+        return TextFile.decode("input", text.getBytes(Charset.forName(charset)));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void theEncodingAndItsMarkChangeNothing(String charset) {
-        for (String mark : List.of("", "\uFEFF")) {
-            TextFile file = of(mark + " sécret \r\nmore", charset);
+    @ValueSource(strings = {" sécret ", " sécret \nmore", "\uFEFF sécret \r\nmore\r\n"})
+    void aFileOfNotepadHasTheSameFirstLine(String content, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("file"), content);
 
-            assertThat(file.text()).isEqualTo(" sécret \r\nmore");
-            assertThat(file.firstLine()).isEqualTo(" sécret ");
-            assertThat(of(mark, charset).firstLine()).isEmpty();
+        assertThat(TextFile.firstLine(file, 100)).isEqualTo(" sécret ");
+    }
+
+    @Test
+    void aTextLosesOnlyItsMark() {
+        assertThat(decode("\uFEFF\ta\uFFFD \r\n", "UTF-8")).isEqualTo("\ta\uFFFD \r\n");
+        assertThat(decode("\uFEFF", "UTF-8")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE"})
+    void wideEncodingsAreRefusedWithAndWithoutAMark(String charset) {
+        for (String text : List.of("secret", "\uFEFFsecret", "sécret\r\n", "пароль")) {
+            assertThatThrownBy(() -> decode(text, charset))
+                    .hasMessageContainingAll("input", "UTF-16", "save it as UTF-8")
+                    .hasMessageNotContaining("cret");
         }
     }
 
     @Test
-    void latin1IsRefusedWhereItCounts() {
-        TextFile file = of("first\nsécond", "ISO-8859-1");
-
-        assertThatThrownBy(file::text).hasMessageContainingAll("input, line 2", "save it as UTF-8");
-        assertThat(file.lenientText()).isEqualTo("first\ns" + TextFile.UNREADABLE + "cond");
-        assertThat(file.firstLine()).isEqualTo("first");
-        assertThatThrownBy(of("sécret", "ISO-8859-1")::firstLine).hasMessageContaining("line 1");
-    }
-
-    @Test
-    void whatFollowsTheFirstLineMayBeAnyBytes() {
-        assertThat(of("first\n\0", "UTF-8").firstLine()).isEqualTo("first");
-        assertThat(of("first\ré", "ISO-8859-1").firstLine()).isEqualTo("first");
-    }
-
-    @Test
-    void everyCharacterOfUtf8CanBePartOfASecret() {
-        assertThat(of("se\uFFFDcret\n", "UTF-8").firstLine()).isEqualTo("se\uFFFDcret");
-        assertThat(of("user:se\0cret\r\n\uFFFD", "UTF-8").lines()).containsExactly("user:se\0cret", "\uFFFD");
-    }
-
-    @Test
-    void utf32IsRefused() {
-        assertThatThrownBy(of("text", "UTF-32LE")::firstLine).hasMessageContaining("zero bytes");
-        assertThatThrownBy(of("text", "UTF-32LE")::lines).hasMessageContaining("zero bytes");
-        assertThatThrownBy(of("\uFEFFtext", "UTF-32LE")::text).hasMessageContaining("zero bytes");
+    void latin1IsRefusedWithItsLine() {
+        assertThatThrownBy(() -> decode("first\r\nécond\nthird", "ISO-8859-1"))
+                .hasMessageContainingAll("input, line 2", "Latin-1", "save it as UTF-8");
+        assertThatThrownBy(() -> decode("café", "ISO-8859-1")).hasMessageContaining("line 1");
     }
 
     @Test
@@ -65,7 +55,7 @@ class TextFileTest {
         assertThatThrownBy(() -> TextFile.read(file, 4)).hasMessageContainingAll(file.toString(), "no such file");
 
         Files.writeString(file, "four");
-        assertThat(TextFile.read(file, 4).text()).isEqualTo("four");
+        assertThat(TextFile.read(file, 4)).isEqualTo("four");
         assertThatThrownBy(() -> TextFile.read(file, 3)).hasMessageContaining("more than 3 bytes");
     }
 }

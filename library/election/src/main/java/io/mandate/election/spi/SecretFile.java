@@ -1,14 +1,17 @@
 package io.mandate.election.spi;
 
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import io.mandate.text.TextFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads passwords or tokens from a file that may be replaced while the process runs. The file is in UTF-8 or UTF-16,
+ * Reads passwords or tokens from a file that may be replaced while the process runs. The file is in UTF-8,
  * with or without a byte order mark, and has at most {@value #BYTES_MAX} bytes. No message shows the content of the
  * file. This class is thread-safe.
  *
@@ -18,10 +21,13 @@ public final class SecretFile {
     /** The maximum size of the file, in bytes. */
     public static final int BYTES_MAX = 65_536;
 
+    private static final Logger LOG = LoggerFactory.getLogger(SecretFile.class);
+
     private final Path file;
     private final String form;
     private final Predicate<List<String>> isValid;
     private List<String> last = List.of();
+    private boolean hasWarned;
 
     /**
      * Creates a reader for the file, without reading the file yet.
@@ -37,16 +43,24 @@ public final class SecretFile {
 
     /**
      * Reads the file, and returns its lines that are not blank. This method blocks. A file may be missing or empty
-     * while it is being replaced, so if the file is unreadable or invalid, this method returns the last valid lines.
+     * while it is being replaced, so if the file is unreadable or invalid, this method returns the last valid lines,
+     * and logs one warning until the file is valid again.
      *
      * @throws StoreException if the file is unreadable or invalid, and no earlier call has read valid lines
      */
     public synchronized List<String> lines() {
         try {
             last = read();
+            hasWarned = false;
         } catch (StoreException unusable) {
             if (last.isEmpty()) {
                 throw unusable;
+            }
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn(
+                        "credentials-not-renewed consequence=\"the last valid secret is used\" cause=\"{}\"",
+                        LogText.escaped(unusable.getMessage()));
             }
         }
         return last;
@@ -55,7 +69,7 @@ public final class SecretFile {
     private List<String> read() {
         List<String> lines;
         try {
-            lines = TextFile.read(file, BYTES_MAX).lines().stream()
+            lines = TextFile.read(file, BYTES_MAX).lines()
                     .filter(line -> !line.isBlank())
                     .toList();
         } catch (IllegalArgumentException unreadable) {

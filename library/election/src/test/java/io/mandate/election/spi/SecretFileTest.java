@@ -3,16 +3,16 @@ package io.mandate.election.spi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class SecretFileTest {
     private static SecretFile oneLineIn(Path file) {
@@ -33,15 +33,29 @@ class SecretFileTest {
         assertThat(secret.lines()).containsExactly("second");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void theEncodingAndItsMarkChangeNothing(String charset, @TempDir Path directory) throws IOException {
-        for (String mark : List.of("", "\uFEFF")) {
-            Path file =
-                    Files.writeString(directory.resolve("secret"), mark + "\r\n sécret \r\n", Charset.forName(charset));
+    @Test
+    void aReplacementInUtf16IsReportedOnce(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("secret"), "first");
+        SecretFile secret = oneLineIn(file);
+        secret.lines();
+        Logger logger = (Logger) LoggerFactory.getLogger(SecretFile.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            Files.writeString(file, "second", StandardCharsets.UTF_16);
+            secret.lines();
 
-            assertThat(oneLineIn(file).lines()).containsExactly(" sécret ");
+            assertThat(secret.lines()).containsExactly("first");
+        } finally {
+            logger.detachAppender(log);
         }
+        assertThat(log.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.contains(file.toString()))
+                .singleElement()
+                .asString()
+                .contains("credentials-not-renewed", "save it as UTF-8");
     }
 
     @Test

@@ -30,31 +30,25 @@ class PemFormsTest {
         block = Files.readString(file);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void theEncodingChangesNothing(String charset) throws IOException {
+    @Test
+    void filesOfNotepadAndCommentsInLatin1ChangeNothing() throws IOException {
         String text = "\uFEFF" + Files.readString(authority.write(file)).replace("\n", "\r\n");
-        Files.writeString(file, text, Charset.forName(charset));
+        Files.writeString(file, text);
         assertThat(PemFiles.keys(file, file).getKeyManagers()).isNotEmpty();
 
-        Files.writeString(
-                file,
-                "Zürich\n" + block + block.replaceAll("(?m)^", "# "),
-                StandardCharsets.ISO_8859_1,
-                StandardOpenOption.APPEND);
+        Files.writeString(file, "\uFEFF" + block.replaceAll("(?m)^", "# "), StandardOpenOption.APPEND);
+        Files.writeString(file, "Zürich\n" + block, StandardCharsets.ISO_8859_1, StandardOpenOption.APPEND);
         assertThat(PemFiles.read(file, Pem::certificates))
                 .containsExactly(authority.certificate(), authority.certificate());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
-    void filesInUtf16MayBeJoinedByANewlineOfOneByte(String charset) throws IOException {
-        byte[] one = ("\uFEFF" + block).getBytes(Charset.forName(charset));
-        Files.write(file, one);
-        Files.writeString(file, "\n", StandardOpenOption.APPEND);
-        Files.write(file, one, StandardOpenOption.APPEND);
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE"})
+    void aCertificateInUtf16IsRefusedAndNotSkipped(String charset) throws IOException {
+        Files.writeString(file, block, Charset.forName(charset), StandardOpenOption.APPEND);
 
-        assertThat(PemFiles.read(file, Pem::certificates)).hasSize(2);
+        assertThatThrownBy(() -> PemFiles.read(file, Pem::certificates))
+                .hasMessageContainingAll("ca.pem", "UTF-16", "save it as UTF-8");
     }
 
     @Test

@@ -179,9 +179,7 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
         }
         String assertion;
         try {
-            assertion = TextFile.read(Path.of(tokenFile), TOKEN_FILE_BYTES_MAX)
-                    .text()
-                    .strip();
+            assertion = TextFile.read(Path.of(tokenFile), TOKEN_FILE_BYTES_MAX).strip();
         } catch (IllegalArgumentException unreadable) {
             throw new IllegalStateException(
                     "the file " + tokenFile + " that AZURE_FEDERATED_TOKEN_FILE names cannot be read: check its path"

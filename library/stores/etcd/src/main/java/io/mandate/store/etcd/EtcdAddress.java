@@ -59,7 +59,7 @@ final class EtcdAddress {
     }
 
     private static String password(Path file) {
-        return TextFile.read(file, PASSWORD_FILE_BYTES_MAX).firstLine();
+        return TextFile.firstLine(file, PASSWORD_FILE_BYTES_MAX);
     }
 
     private static String required(Map<String, String> given, String name) {

@@ -15,7 +15,6 @@ import io.mandate.etcdapi.AuthUserChangePasswordRequest;
 import io.mandate.etcdapi.AuthUserGrantRoleRequest;
 import io.mandate.server.auth.AuthOptions;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,7 +147,7 @@ class LoginTest {
         assertThatThrownBy(() -> EtcdStore.connect(address)).hasMessageContaining("there is no such file");
         Files.writeString(file, "first\n");
         EtcdStore.connect(address).close();
-        Files.writeString(file, "\uFEFFfirst\r\n", StandardCharsets.UTF_16LE);
+        Files.writeString(file, "\uFEFFfirst\r\n");
         EtcdStore.connect(address).close();
     }
 }

@@ -39,7 +39,7 @@ record PasswordFile(Path file) {
     private String read() {
         String line;
         try {
-            line = TextFile.read(file, BYTES_MAX).firstLine();
+            line = TextFile.firstLine(file, BYTES_MAX);
         } catch (IllegalArgumentException unreadable) {
             throw new IllegalArgumentException("the password file " + unreadable.getMessage() + REMEDY, unreadable);
         }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +15,6 @@ import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PasswordFileTest {
     private static final String PASSWORD = " sécret";
@@ -32,14 +29,13 @@ class PasswordFileTest {
         return new PasswordFile(file).login(url, new Properties(), Duration.ofMinutes(1));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void theFirstLineIsThePasswordInEachEncoding(String charset) throws IOException, SQLException {
-        String url = "jdbc:h2:mem:password-in-" + charset + ";USER=app";
+    @Test
+    void theFirstLineIsThePassword() throws IOException, SQLException {
+        String url = "jdbc:h2:mem:password-in-file;USER=app";
         // The first connection creates the database, and sets the password that the others need.
         try (Connection first = DriverManager.getConnection(url + ";PASSWORD=" + PASSWORD)) {
             for (String mark : List.of("", "\uFEFF")) {
-                Files.writeString(file, mark + PASSWORD + "\r\nrotated on Monday\r\n", Charset.forName(charset));
+                Files.writeString(file, mark + PASSWORD + "\r\nrotated on Monday\r\n");
 
                 try (Connection second = login(url).open()) {
                     assertThat(second.getCatalog()).isEqualTo(first.getCatalog());

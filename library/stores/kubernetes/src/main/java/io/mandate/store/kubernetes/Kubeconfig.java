@@ -161,24 +161,29 @@ final class Kubeconfig {
         return new UserSecrets(token(), certificate, certificate.isEmpty() ? "" : user.pem("client-key"), Instant.MAX);
     }
 
-    /** Returns the token from {@code tokenFile}, or the inline token if that file is unset, unreadable or empty. */
+    /**
+     * Returns the token from {@code tokenFile}. As for kubectl, the inline token stands in if that file is unset,
+     * cannot be opened or is empty, but not if it is in another encoding.
+     */
     private String token() {
         String written = user.settings().text("token");
         if (!user.has("tokenFile")) {
             return written;
         }
+        Path file = user.file(user.settings().text("tokenFile"));
+        byte[] bytes;
         try {
-            Path file = user.file(user.settings().text("tokenFile"));
-            String token = TextFile.read(file, TOKEN_BYTES_MAX).text();
-            if (token.isBlank()) {
-                throw new IllegalArgumentException(file + " is empty");
-            }
-            return token;
-        } catch (IllegalArgumentException unusable) {
+            bytes = TextFile.bytes(file, TOKEN_BYTES_MAX);
+        } catch (IllegalArgumentException unreadable) {
             if (written.isEmpty()) {
-                throw new IllegalArgumentException("the tokenFile " + unusable.getMessage(), unusable);
+                throw new IllegalArgumentException("the tokenFile " + unreadable.getMessage(), unreadable);
             }
             return written;
         }
+        String token = TextFile.decode("the tokenFile " + file, bytes);
+        if (token.isBlank() && written.isEmpty()) {
+            throw new IllegalArgumentException("the tokenFile " + file + " is empty");
+        }
+        return token.isBlank() ? written : token;
     }
 }

@@ -1,7 +1,6 @@
 package io.mandate.store.kubernetes;
 
 import io.mandate.store.support.Json;
-import io.mandate.text.TextFile;
 import io.mandate.tls.PemFiles;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -65,8 +64,7 @@ final class KubeconfigEntry {
     String pem(String setting) {
         String data = setting + "-data";
         if (!has(setting)) {
-            return TextFile.of(data, Base64.getDecoder().decode(settings.text(data)))
-                    .lenientText();
+            return PemFiles.decode("the kubeconfig's " + data, Base64.getDecoder().decode(settings.text(data)));
         }
         if (has(data)) {
             throw new IllegalStateException(

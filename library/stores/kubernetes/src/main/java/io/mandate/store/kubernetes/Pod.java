@@ -67,15 +67,15 @@ record Pod(Map<String, String> environment, Path account) {
     /** Reads a file of the service account. The kubelet replaces these files when the token or the CA changes. */
     private static String read(Path file) {
         try {
-            String text = TextFile.read(file, FILE_BYTES_MAX).text().strip();
+            String text = TextFile.read(file, FILE_BYTES_MAX).strip();
             if (text.isEmpty()) {
                 throw new IllegalStateException(file + " of this pod's service account is empty: start the pod again");
             }
             return text;
         } catch (IllegalArgumentException missing) {
             throw new IllegalStateException(
-                    "this pod has no service account, because " + file + " cannot be read: see that its"
-                            + " automountServiceAccountToken is not false",
+                    "this pod has no service account, because " + missing.getMessage()
+                            + "; see that its automountServiceAccountToken is not false",
                     missing);
         }
     }

@@ -9,6 +9,7 @@ import io.mandate.election.store.StoreException;
 import io.mandate.store.support.Json;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,6 +77,16 @@ class KubeconfigTest {
         assertThat(files.options(files.kubectl("")).namespace()).isEqualTo("default");
         assertThat(KubeconfigSource.options(files.kubectl(""), "a", pod()).namespace())
                 .isEqualTo("of-the-pod");
+    }
+
+    @Test
+    void aTokenFileInUtf16IsNotPassedOverForTheInlineToken(@TempDir Path elsewhere) throws IOException {
+        Path token = Files.writeString(elsewhere.resolve("token"), "secret", StandardCharsets.UTF_16);
+        files.write(SERVER, "token: inline, tokenFile: '" + token + "'");
+
+        assertThatIllegalStateException()
+                .isThrownBy(files::options)
+                .withMessageContainingAll(token.toString(), "save it as UTF-8");
     }
 
     @Test

@@ -228,7 +228,7 @@ final class Address {
             return environment.getOrDefault(name, "");
         }
         try {
-            return TextFile.read(Path.of(file), FILE_BYTES_MAX).firstLine();
+            return TextFile.firstLine(Path.of(file), FILE_BYTES_MAX);
         } catch (IllegalArgumentException unreadable) {
             throw new IllegalArgumentException(
                     "the file of " + name + "_FILE cannot be read (" + unreadable.getMessage()

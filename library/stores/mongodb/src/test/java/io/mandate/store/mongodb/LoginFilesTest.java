@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class LoginFilesTest {
     @TempDir
@@ -33,13 +31,12 @@ class LoginFilesTest {
                 .settings();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void theFirstLineIsTheValueWithItsSpaces(String charset) throws IOException {
+    @Test
+    void theFirstLineIsTheValueWithItsSpaces() throws IOException {
         for (String mark : List.of("", "\uFEFF")) {
             for (String end : List.of("", "\n", "\r\n\r\n", "\nrotated on Monday\n")) {
                 MongoClientSettings settings =
-                        settings(mark + "billing" + end, mark + " sécret " + end, Charset.forName(charset));
+                        settings(mark + "billing" + end, mark + " sécret " + end, StandardCharsets.UTF_8);
 
                 assertThat(settings.getCredential())
                         .isEqualTo(MongoCredential.createCredential("billing", "app", " sécret ".toCharArray()));

@@ -1,5 +1,7 @@
 package io.mandate.server.http.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
@@ -9,18 +11,12 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.mandate.server.memory.MemoryBudget;
-import io.mandate.server.memory.Share;
-import io.mandate.text.TextFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.Reader;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -45,49 +41,27 @@ final class JsonRequests {
     /** Gson throws the same exception for its limit of nesting as for bad syntax, but with this text. */
     private static final String TOO_DEEP = "Nesting limit";
 
-    /**
-     * A body up to this size is copied into a string. A larger one in UTF-8 is parsed from its buffer, because copying
-     * would put it on the heap five times.
-     */
-    private static final int COPIED_BYTES_MAX = 64 << 10;
-
-    /** The size limit for a body that is not plain UTF-8, and so must be copied into a string whatever its size. */
-    private static final long OTHER_TEXT_BYTES_MAX =
-            Math.max(1 << 20, MemoryBudget.ofThisJvm().bytes(Share.REQUESTS));
+    private static final int BEGINNING_BYTES = 16;
 
     private final JsonReader json;
     private final Message prototype;
 
-    /** Creates a reader for a body. Throws a {@code StatusRuntimeException} if the body cannot be decoded as text. */
+    /**
+     * Creates a reader for a body. Gson skips a byte order mark.
+     *
+     * @throws StatusRuntimeException if the body is not UTF-8
+     */
     JsonRequests(ByteBuf body, Message prototype) {
-        this.prototype = prototype;
-        this.json = new JsonReader(
-                body.readableBytes() > COPIED_BYTES_MAX && isPlainUtf8(body)
-                        ? new InputStreamReader(new ByteBufInputStream(body.duplicate()), StandardCharsets.UTF_8)
-                        : copied(body));
-        json.setStrictness(Strictness.LENIENT);
-    }
-
-    private static boolean isPlainUtf8(ByteBuf body) {
-        boolean isAscii = body.forEachByte(octet -> octet > 0) < 0;
-        return body.getByte(body.readerIndex()) != '`'
-                && (isAscii || (body.bytesBefore((byte) 0) < 0 && ByteBufUtil.isText(body, StandardCharsets.UTF_8)));
-    }
-
-    private static Reader copied(ByteBuf body) {
-        if (body.readableBytes() > OTHER_TEXT_BYTES_MAX) {
-            throw invalid("a body of more than " + OTHER_TEXT_BYTES_MAX + " bytes must be JSON in UTF-8");
+        if (body.bytesBefore((byte) 0) >= 0 || !ByteBufUtil.isText(body, UTF_8)) {
+            throw invalid("the body is not UTF-8 text, but perhaps UTF-16 or Latin-1: send it in UTF-8");
         }
-        String text;
-        try {
-            text = TextFile.of("the body", ByteBufUtil.getBytes(body)).text();
-        } catch (IllegalArgumentException unreadable) {
-            throw invalid(String.valueOf(unreadable.getMessage()));
-        }
-        if (text.stripLeading().startsWith("```")) {
+        int beginningBytes = Math.min(body.readableBytes(), BEGINNING_BYTES);
+        if (body.toString(body.readerIndex(), beginningBytes, UTF_8).stripLeading().startsWith("```")) {
             throw invalid("the body begins with a code fence of Markdown: send only the JSON");
         }
-        return new StringReader(text);
+        this.prototype = prototype;
+        this.json = new JsonReader(new InputStreamReader(new ByteBufInputStream(body.duplicate()), UTF_8));
+        json.setStrictness(Strictness.LENIENT);
     }
 
     /** The next request, or null at the end of the body. Throws the refusal. */

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GatewayJsonTest {
     private static List<Message> parse(String body, Charset charset, Message prototype) {
@@ -78,9 +80,7 @@ class GatewayJsonTest {
                 "\uFEFF" + printed + "\r\n",
                 "{key:'-_8',limit:1e3,sort_order:2,keys_only:'true',range_end:null,unknown:[{}]}",
                 "{key:'+/\\n8=\\n',limit:1000.0,sortOrder:'2',keysOnly:true}")) {
-            for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-                assertThat(parse(body, charset, range)).containsExactly(range);
-            }
+            assertThat(parse(body, StandardCharsets.UTF_8, range)).containsExactly(range);
         }
         assertThat(parse(printed + printed, StandardCharsets.UTF_8, range)).hasSize(2);
         assertThat(parse("\uFEFF \n", StandardCharsets.UTF_8, range)).isEmpty();
@@ -91,13 +91,13 @@ class GatewayJsonTest {
                 .containsExactly(MemberRemoveRequest.newBuilder().setID(-1).build());
     }
 
-    @Test
-    void aNameInLatin1IsRefused() {
-        assertThatThrownBy(() -> parse(
-                        "{\"name\":\"M\u00fcller\"}",
-                        StandardCharsets.ISO_8859_1,
-                        AuthRoleAddRequest.getDefaultInstance()))
-                .hasMessageContainingAll("INVALID_ARGUMENT", "line 1", "not UTF-8");
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, Müller", "UTF-16, Miller", "UTF-16LE, Miller"})
+    void anotherEncodingIsRefused(String charset, String name) {
+        String body = "{\"name\":\"" + name + "\"}";
+
+        assertThatThrownBy(() -> parse(body, Charset.forName(charset), AuthRoleAddRequest.getDefaultInstance()))
+                .hasMessageContainingAll("INVALID_ARGUMENT", "not UTF-8");
     }
 
     @Test
@@ -111,7 +111,7 @@ class GatewayJsonTest {
     }
 
     @Test
-    void aLargeValueIsTheSameInEachEncoding() {
+    void aLargeValueIsTheSameInEachFormOfBase64() {
         byte[] value = new byte[300_001];
         new Random(1).nextBytes(value);
         PutRequest put =
@@ -119,9 +119,7 @@ class GatewayJsonTest {
         for (Base64.Encoder encoder :
                 List.of(Base64.getEncoder(), Base64.getUrlEncoder().withoutPadding(), Base64.getMimeEncoder())) {
             String body = "\uFEFF{\"value\":\"" + encoder.encodeToString(value) + "\"}";
-            for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-                assertThat(parse(body, charset, put)).containsExactly(put);
-            }
+            assertThat(parse(body, StandardCharsets.UTF_8, put)).containsExactly(put);
         }
         assertRefused(put, "{'value':'" + "A".repeat((80 << 10) - 2) + "==AAAA'}", "must be a string in base64");
     }
