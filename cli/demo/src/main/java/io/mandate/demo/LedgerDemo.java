@@ -11,7 +11,6 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.StatusResponse;
-import io.mandate.store.etcd.Endpoint;
 import io.mandate.store.etcd.EtcdOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,7 +128,7 @@ final class LedgerDemo {
     private int storeLeader() throws InterruptedException {
         EtcdOptions options = EtcdOptions.ofAddress(nodes.store());
         List<ManagedChannel> channels =
-                options.security().channelBuilders(Endpoint.parseAll(options.endpoints())).stream()
+                options.security().channelBuilders(options.endpoints()).stream()
                         .map(ManagedChannelBuilder::build)
                         .toList();
         try {

@@ -22,9 +22,9 @@ import io.mandate.etcdapi.LeaseKeepAliveRequest;
 import io.mandate.etcdapi.LeaseKeepAliveResponse;
 import io.mandate.etcdapi.MandateMetadata;
 import io.mandate.etcdapi.RangeRequest;
-import io.mandate.store.etcd.Endpoint;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdSecurity;
+import io.mandate.store.etcd.internal.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -109,7 +109,7 @@ public final class StoreClient implements AutoCloseable {
         List<Endpoint> endpoints = Endpoint.parseAll(options.endpoints());
         Iterator<ManagedChannelBuilder<?>> builders;
         try {
-            builders = options.security().channelBuilders(endpoints).iterator();
+            builders = options.security().channelBuilders(options.endpoints()).iterator();
         } catch (IllegalArgumentException unusable) {
             throw new SettingException(String.valueOf(unusable.getMessage()));
         }

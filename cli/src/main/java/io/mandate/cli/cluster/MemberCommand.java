@@ -20,7 +20,7 @@ import io.mandate.etcdapi.MemberRemoveRequest;
 import io.mandate.etcdapi.MemberRemoveResponse;
 import io.mandate.etcdapi.MemberUpdateRequest;
 import io.mandate.etcdapi.MemberUpdateResponse;
-import io.mandate.store.etcd.Endpoint;
+import io.mandate.store.etcd.internal.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

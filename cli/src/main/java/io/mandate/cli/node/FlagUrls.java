@@ -2,7 +2,7 @@ package io.mandate.cli.node;
 
 import io.mandate.cli.exit.SettingException;
 import io.mandate.server.tls.UrlAuthority;
-import io.mandate.store.etcd.Endpoint;
+import io.mandate.store.etcd.internal.Endpoint;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;

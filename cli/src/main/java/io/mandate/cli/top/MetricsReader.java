@@ -1,7 +1,7 @@
 package io.mandate.cli.top;
 
-import io.mandate.store.etcd.Endpoint;
 import io.mandate.store.etcd.EtcdSecurity;
+import io.mandate.store.etcd.internal.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * class also creates those records. Not thread-safe.
  *
  * <p>The fence's key is the resource's name. An operation's key is that name, a tab and the operation id; neither part
- * can contain a tab. Some fields are in record headers, which release 0.0.3 and earlier neither read nor write.
+ * can contain a tab. Some fields are in record headers, which the records of release 0.0.3 and earlier lack.
  */
 final class ResourceState {
     /** Limits the tombstones in one transaction, in case far more operations are stored than the guard retains. */
@@ -182,7 +182,7 @@ final class ResourceState {
 
     /**
      * Returns the record of a new operation, and tombstones for the oldest operations beyond the retention count. Only
-     * operations that were written with the same count, or by an older release without one, are deleted.
+     * operations that were written with the same count, or without one, are deleted.
      */
     List<ProducerRecord<byte[], byte[]>> recordsOf(String operationId, String result, int operationsKept) {
         List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();

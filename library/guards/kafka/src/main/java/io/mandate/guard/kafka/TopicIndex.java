@@ -25,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
  * everything. Not thread-safe.
  */
 final class TopicIndex {
-    /** The index's record key. Older guards skip it, because it looks like an operation of a nameless resource. */
+    /** The index's record key, which has the form of an operation of a nameless resource, so no resource has it. */
     private static final byte[] KEY = "\tindex".getBytes(UTF_8);
 
     private static final String FORMAT = "mandate-index 1";

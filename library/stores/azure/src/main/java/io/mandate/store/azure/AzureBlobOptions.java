@@ -82,18 +82,6 @@ public record AzureBlobOptions(
         requireBetween("pause between polls", Duration.ZERO, pollPauseMin);
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
-    public AzureBlobOptions(
-            String account,
-            String container,
-            String prefix,
-            URI endpoint,
-            AzureCredential credential,
-            Duration timeout,
-            Duration pollPauseMin) {
-        this(account, container, prefix, endpoint, credential, timeout, pollPauseMin, false);
-    }
-
     private static void requireAccount(String name) {
         if (!ACCOUNT.matcher(name).matches()) {
             throw new IllegalArgumentException("'" + name + "' is no name of a storage account, which has 3 to 24"

@@ -40,11 +40,6 @@ public record CassandraOptions(String keyspace, boolean perDatacenter, Duration 
         }
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
-    public CassandraOptions(String keyspace, boolean perDatacenter, Duration timeout) {
-        this(keyspace, perDatacenter, timeout, false);
-    }
-
     /** Returns the default options for a keyspace, with which an election has one leader in the whole cluster. */
     public static CassandraOptions of(String keyspace) {
         return new CassandraOptions(keyspace, false, TIMEOUT_DEFAULT, true);

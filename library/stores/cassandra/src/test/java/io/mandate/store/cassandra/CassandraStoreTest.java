@@ -140,7 +140,7 @@ class CassandraStoreTest {
     @CsvSource({"false, SERIAL, QUORUM", "true, LOCAL_SERIAL, LOCAL_QUORUM"})
     void allRequestsTakePartInTheConsensus(
             boolean perDatacenter, DefaultConsistencyLevel consensus, DefaultConsistencyLevel written) {
-        CassandraOptions options = new CassandraOptions("app", perDatacenter, LONG_TIMEOUT);
+        CassandraOptions options = new CassandraOptions("app", perDatacenter, LONG_TIMEOUT, false);
         RecordTable table =
                 RecordTable.open(ADMINISTRATOR, options).toCompletableFuture().join();
 

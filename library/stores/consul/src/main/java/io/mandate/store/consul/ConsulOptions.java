@@ -76,32 +76,6 @@ public record ConsulOptions(
         requireName("partition", partition);
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
-    public ConsulOptions(
-            URI agent,
-            String root,
-            Duration timeout,
-            String token,
-            String datacenter,
-            String namespace,
-            @Nullable SSLContext tls,
-            String partition,
-            @Nullable Path tokenFile) {
-        this(agent, root, timeout, token, datacenter, namespace, tls, partition, tokenFile, false);
-    }
-
-    /** Creates options with a fixed request timeout, the token's admin partition, and no token file. */
-    public ConsulOptions(
-            URI agent,
-            String root,
-            Duration timeout,
-            String token,
-            String datacenter,
-            String namespace,
-            @Nullable SSLContext tls) {
-        this(agent, root, timeout, token, datacenter, namespace, tls, "", null);
-    }
-
     static boolean isToken(String text) {
         return TOKEN.matcher(text).matches();
     }

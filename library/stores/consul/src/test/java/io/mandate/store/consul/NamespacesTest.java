@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client without a namespace sends what earlier releases send with one. */
+/** A client without a namespace keeps its records where release 0.0.2 kept them with one. */
 @Timeout(120)
 class NamespacesTest {
     @AutoClose

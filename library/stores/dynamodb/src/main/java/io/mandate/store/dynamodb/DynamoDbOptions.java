@@ -37,11 +37,6 @@ public record DynamoDbOptions(
         requireBetween("pause between polls", Duration.ZERO, pollPauseMin);
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
-    public DynamoDbOptions(String table, boolean createsTable, Duration timeout, Duration pollPauseMin) {
-        this(table, createsTable, timeout, pollPauseMin, false);
-    }
-
     private static void requireBetween(String what, Duration min, Duration value) {
         if (value.compareTo(min) < 0 || value.compareTo(MAX) > 0) {
             throw new IllegalArgumentException("a " + what + " of " + value + " for DynamoDB is not between " + min

@@ -1,5 +1,6 @@
 package io.mandate.store.etcd;
 
+import io.mandate.store.etcd.internal.Endpoint;
 import java.time.Duration;
 import java.util.List;
 
@@ -7,8 +8,9 @@ import java.util.List;
  * The settings of an {@link EtcdStore}. Instances are immutable: start with {@link #of}, and derive copies with the
  * {@code with} methods.
  *
- * @param endpoints from 1 to {@value #ENDPOINTS_MAX} endpoints in the forms of {@link Endpoint}, which are tried in
- *     turn. A string may hold a comma-separated list. The accessor returns one URL for each endpoint
+ * @param endpoints from 1 to {@value #ENDPOINTS_MAX} endpoints, which are tried in turn. Their forms are those of
+ *     etcdctl: {@code host:port}, {@code http://host:port} and {@code https://host:port}, with an IPv6 address in
+ *     brackets. A string may hold a comma-separated list. The accessor returns one URL for each endpoint
  * @param requestTimeout the timeout of one request, from 100 ms to 60 s. After a third of the timeout, the next
  *     endpoint is tried
  * @param group the Raft group to use in a Mandate cluster with several groups, from 0 to {@value #GROUP_MAX}; always 0
@@ -49,18 +51,9 @@ public record EtcdOptions(
         }
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
-    public EtcdOptions(List<String> endpoints, Duration requestTimeout, int group, EtcdSecurity security) {
-        this(endpoints, requestTimeout, group, security, false);
-    }
-
     /** @deprecated use {@link #of}, {@link #withRequestTimeout} and {@link #withGroup} */
     @Deprecated
     @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency.
-    public EtcdOptions(List<String> endpoints, Duration requestTimeout, int group) {
-        this(endpoints, requestTimeout, group, EtcdSecurity.NONE);
-    }
-
     /** Returns the default options for the endpoints: group 0, no certificates and no user. */
     public static EtcdOptions of(List<String> endpoints) {
         return new EtcdOptions(endpoints, REQUEST_TIMEOUT_DEFAULT, 0, EtcdSecurity.NONE, true);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
+import io.mandate.store.etcd.internal.Endpoint;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -92,12 +93,14 @@ public final class EtcdSecurity {
      * belong to one cluster, because the channels share one login. A call that fails because its
      * {@linkplain #isTokenRefused auth token is refused} has had no effect, and a retry gets a new token.
      *
-     * @throws IllegalArgumentException if a certificate or key file cannot be used; the message names the file
+     * @param endpoints as in {@link EtcdOptions#endpoints}
+     * @throws IllegalArgumentException if an endpoint is malformed, or a certificate or key file cannot be used; the
+     *     message names it
      */
-    public List<ManagedChannelBuilder<?>> channelBuilders(List<Endpoint> endpoints) {
+    public List<ManagedChannelBuilder<?>> channelBuilders(List<String> endpoints) {
         ClientTls context = tls.isNone() ? null : new ClientTls(tls);
         Login login = credentials == null ? null : new Login(credentials);
-        return endpoints.stream()
+        return Endpoint.parseAll(endpoints).stream()
                 .<ManagedChannelBuilder<?>>map(endpoint -> {
                     NettyChannelBuilder builder = (NettyChannelBuilder) endpoint.channelBuilder();
                     if (context != null) {

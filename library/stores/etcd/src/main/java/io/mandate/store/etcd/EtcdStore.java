@@ -16,6 +16,7 @@ import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
 import io.mandate.etcdapi.ProtobufVersion;
+import io.mandate.store.etcd.internal.MixedNetty;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -115,7 +116,7 @@ public final class EtcdStore implements LeaseStore, RequestTimeout.Owner {
 
     private static EtcdStore open(EtcdOptions options, Consumer<ManagedChannelBuilder<?>> customizer) {
         List<ManagedChannelBuilder<?>> builders =
-                options.security().channelBuilders(Endpoint.parseAll(options.endpoints()));
+                options.security().channelBuilders(options.endpoints());
         builders.forEach(builder -> customizer.accept(
                 builder.maxInboundMessageSize(Refusals.RESPONSE_BYTES_MAX).directExecutor()));
         Endpoints endpoints = new Endpoints(

@@ -15,9 +15,8 @@ import java.util.regex.Pattern;
  * Each term updates them before its first write. Checking the leader's election key alone is not enough, because
  * another store, or this store before a restore, may have given a different term the same create revision. Thread-safe.
  *
- * <p>Release 0.0.3 and earlier know only the key that holds the election's name, and compare its whole value. So the
- * fencing token and {@link Fence#writer} are in a second key, which is valid only if both keys were written at the same
- * revision.
+ * <p>Release 0.0.3 and earlier wrote only the key that holds the election's name. The fencing token and
+ * {@link Fence#writer} are in a second key, which is valid only if both keys were written at the same revision.
  */
 final class StoreFence {
     private static final Pattern TERM = Pattern.compile("(\\d{1,19}) (\\d{1,18})");

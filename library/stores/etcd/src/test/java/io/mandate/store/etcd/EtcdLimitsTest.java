@@ -16,6 +16,7 @@ import io.mandate.election.store.Entry;
 import io.mandate.etcdapi.AlarmRequest;
 import io.mandate.etcdapi.AlarmType;
 import io.mandate.etcdapi.MaintenanceGrpc;
+import io.mandate.store.etcd.internal.Endpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -24,7 +24,7 @@ class EtcdOptionsTest {
                         EtcdSecurity.NONE,
                         true));
         assertThat(derived)
-                .isEqualTo(new EtcdOptions(options.endpoints(), Duration.ofSeconds(9), 3, EtcdSecurity.NONE));
+                .isEqualTo(new EtcdOptions(options.endpoints(), Duration.ofSeconds(9), 3, EtcdSecurity.NONE, false));
     }
 
     @Test

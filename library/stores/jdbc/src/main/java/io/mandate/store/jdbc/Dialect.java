@@ -6,12 +6,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The databases that {@link JdbcStore} supports. Use {@link #tableDefinition} to create the store's table in a
- * migration.
- *
- * @apiNote For applications.
+ * The databases that {@link JdbcStore} supports, and the differences of their SQL.
  */
-public enum Dialect {
+enum Dialect {
     /** PostgreSQL 10 or later, and databases that use its protocol. */
     POSTGRESQL("VARCHAR", "BYTEA"),
 
@@ -80,7 +77,7 @@ public enum Dialect {
      *
      * @param table the name of the table, in the form of {@link JdbcOptions#table()}
      */
-    public String tableDefinition(String table) {
+    String tableDefinition(String table) {
         String key = "name " + textType + "(32) NOT NULL";
         String others = ", version " + textType + "(100) NOT NULL, content " + bytesType + " NOT NULL, summary "
                 + textType + "(200))";

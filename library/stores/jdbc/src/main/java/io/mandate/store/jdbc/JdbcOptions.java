@@ -63,11 +63,6 @@ public record JdbcOptions(
         }
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
-    public JdbcOptions(String table, Replication replication, Duration timeout, @Nullable DataSource notifications) {
-        this(table, replication, timeout, notifications, false);
-    }
-
     /** The parts of a table's name, without their quotes. */
     static List<String> partsOf(String table) {
         return Pattern.compile(NAME)

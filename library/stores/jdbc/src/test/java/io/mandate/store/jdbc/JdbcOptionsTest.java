@@ -49,6 +49,6 @@ class JdbcOptionsTest {
         Duration limit = Duration.ofSeconds(7);
 
         assertThat(JdbcOptions.DEFAULT.table("other").withTimeout(limit))
-                .isEqualTo(new JdbcOptions("other", Replication.UNDECLARED, limit, null));
+                .isEqualTo(new JdbcOptions("other", Replication.UNDECLARED, limit, null, false));
     }
 }

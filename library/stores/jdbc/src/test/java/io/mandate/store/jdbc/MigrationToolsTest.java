@@ -12,7 +12,6 @@ import io.mandate.election.spi.TermText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -44,11 +43,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** All SQL that is shipped or printed, through Flyway and Liquibase on its own database. */
 @Tag("servers")
 class MigrationToolsTest {
-    /** The first release with files. Flyway cannot run those for MySQL and MariaDB. */
-    private static final String FIRST = "076d16a0";
+    private static final String SHIPPED = "META-INF/mandate/sql";
 
-    /** All releases after the first have the same files. */
-    private static final String LATEST = "59c33af1";
+    /** The files that 771cf597 and 076d16a0 shipped, which Flyway cannot run on MySQL and MariaDB. */
+    private static final String FIRST = "migrations/076d16a0";
+
+    /** The files that 2f435b65, e6153a92 and 59c33af1 shipped. */
+    private static final String SECOND = "migrations/59c33af1";
 
     private enum Tool {
         FLYWAY,
@@ -65,7 +66,7 @@ class MigrationToolsTest {
     @ParameterizedTest
     @ValueSource(strings = {"postgresql", "mysql", "mariadb", "h2", "sqlite"})
     void theFilesMakeTheTablesOrLeaveThemAsTheyAre(String vendor) throws Exception {
-        copy(vendor, getClass().getClassLoader());
+        copy(SHIPPED, vendor);
         for (Tool tool : Tool.values()) {
             String empty = database(vendor);
             migrate(tool, empty);
@@ -84,44 +85,29 @@ class MigrationToolsTest {
         }
     }
 
-    static List<Arguments> latestMigrations() {
-        return migrationsOf(LATEST);
-    }
-
-    static List<Arguments> olderMigrations() {
-        return migrationsOf(FIRST);
-    }
-
-    private static List<Arguments> migrationsOf(String... releases) {
+    static List<Arguments> releasedMigrations() {
         List<Arguments> all = new ArrayList<>();
         for (String vendor : List.of("postgresql", "mysql", "mariadb", "h2", "sqlite")) {
             for (Tool tool : Tool.values()) {
-                for (String release : releases) {
-                    if (!release.equals(FIRST) || tool != Tool.FLYWAY || !vendor.matches("mysql|mariadb")) {
-                        all.add(Arguments.of(release, vendor, tool));
-                    }
+                all.add(Arguments.of(SECOND, vendor, tool));
+                if (tool != Tool.FLYWAY || !vendor.matches("mysql|mariadb")) {
+                    all.add(Arguments.of(FIRST, vendor, tool));
                 }
             }
         }
         return all;
     }
 
-    @Tag("long")
+    /** Users' databases hold these checksums in the history table of their migration tool. */
     @ParameterizedTest
-    @MethodSource("olderMigrations")
-    void theChecksumsOfOlderReleasesStayValidToo(String release, String vendor, Tool tool) throws Exception {
-        theChecksumsOfTheReleasesStayValid(release, vendor, tool);
-    }
-
-    @ParameterizedTest
-    @MethodSource("latestMigrations")
+    @MethodSource("releasedMigrations")
     void theChecksumsOfTheReleasesStayValid(String release, String vendor, Tool tool) throws Exception {
         String url = database(vendor);
-        copyReleased(release, vendor);
+        copy(release, vendor);
         migrate(tool, url);
         use(vendor, url);
 
-        copy(vendor, getClass().getClassLoader());
+        copy(SHIPPED, vendor);
         if (tool == Tool.FLYWAY) {
             flyway(url).validate();
         }
@@ -135,9 +121,9 @@ class MigrationToolsTest {
     @ValueSource(strings = {"mysql", "mariadb"})
     void aMigrationThatHasFailedWithTheReleaseNeedsARepairAndNothingElse(String vendor) throws Exception {
         String url = database(vendor);
-        copyReleased(FIRST, vendor);
+        copy(FIRST, vendor);
         assertThatThrownBy(flyway(url)::migrate).hasMessageContaining("error in your SQL syntax");
-        copy(vendor, getClass().getClassLoader());
+        copy(SHIPPED, vendor);
         assertThatThrownBy(flyway(url)::migrate).hasMessageContaining("repair");
 
         flyway(url).repair();
@@ -150,10 +136,10 @@ class MigrationToolsTest {
     @ParameterizedTest
     @CsvSource({"oracle, SQLCODE <> -955", "sqlserver, IF OBJECT_ID", "spanner, IF NOT EXISTS"})
     void theOtherFilesExpectTheirTablesAndKeepLiquibasesChecksums(String vendor, String check) throws Exception {
-        for (String release : List.of(FIRST, LATEST)) {
-            copyReleased(release, vendor);
+        for (String release : List.of(FIRST, SECOND)) {
+            copy(release, vendor);
             List<ChangeSet> released = changeSets();
-            copy(vendor, getClass().getClassLoader());
+            copy(SHIPPED, vendor);
             List<ChangeSet> present = changeSets();
 
             assertThat(present).hasSameSizeAs(released).isNotEmpty();
@@ -259,32 +245,13 @@ class MigrationToolsTest {
         };
     }
 
-    private void copyReleased(String release, String vendor) throws IOException {
-        String builds = Objects.requireNonNull(
-                System.getenv("RELEASED_BUILDS"), "RELEASED_BUILDS is not set: see verify/servers/install");
-        List<URL> jars = new ArrayList<>();
-        for (Path jar : sorted(Path.of(builds, LATEST, "library"))) {
-            jars.add(jar.toUri().toURL());
-        }
-        try (URLClassLoader loader = new URLClassLoader(jars.toArray(URL[]::new), null)) {
-            copy(vendor, loader);
-        }
-        if (release.equals(FIRST)) {
-            // The fixture has only the files that differ from the latest ones.
-            copyFrom("migrations-" + FIRST + "/" + vendor, getClass().getClassLoader());
-        }
-    }
-
-    private void copy(String vendor, ClassLoader jars) throws IOException {
-        copyFrom("META-INF/mandate/sql/" + vendor, jars);
-    }
-
-    private void copyFrom(String folder, ClassLoader jars) throws IOException {
-        for (String file : List.of("R__mandate_guard.sql", "R__mandate_store.sql")) {
-            try (InputStream text = jars.getResourceAsStream(folder + "/" + file)) {
-                if (text != null) {
-                    Files.write(migrations.resolve(file), text.readAllBytes());
-                }
+    /** Copies a vendor's files from a folder of the class path. SQLite has no store, and so only the guard's file. */
+    private void copy(String folder, String vendor) throws IOException {
+        for (String part : vendor.equals("sqlite") ? List.of("guard") : List.of("guard", "store")) {
+            String file = "R__mandate_" + part + ".sql";
+            String resource = folder + "/" + vendor + "/" + file;
+            try (InputStream text = getClass().getClassLoader().getResourceAsStream(resource)) {
+                Files.write(migrations.resolve(file), Objects.requireNonNull(text, resource).readAllBytes());
             }
         }
     }

@@ -157,7 +157,7 @@ class PostgresConnectionsTest {
     void notificationsFromAPoolOfOneDoNotKeepTheStoreFromLeading() throws Exception {
         try (HikariDataSource pool = Server.pool(createUser("cramped", ""))) {
             pool.setMaximumPoolSize(1);
-            JdbcOptions options = new JdbcOptions("mandate", Replication.UNDECLARED, Duration.ofSeconds(1), pool);
+            JdbcOptions options = new JdbcOptions("mandate", Replication.UNDECLARED, Duration.ofSeconds(1), pool, false);
             try (LeaseStore store = JdbcStore.borrowing(pool, options)) {
                 AtomicInteger calls = new AtomicInteger();
                 store.watch("e/", calls::incrementAndGet);

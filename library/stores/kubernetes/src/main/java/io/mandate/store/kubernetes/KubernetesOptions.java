@@ -67,12 +67,6 @@ public record KubernetesOptions(
         }
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
-    public KubernetesOptions(
-            URI server, String namespace, String prefix, Supplier<String> token, SSLContext tls, Duration timeout) {
-        this(server, namespace, prefix, token, tls, timeout, false);
-    }
-
     private static IllegalArgumentException noAddress(String server) {
         return new IllegalArgumentException("'" + server
                 + "' is not the address of an API server: give one such as https://10.0.0.1:6443, with a scheme,"

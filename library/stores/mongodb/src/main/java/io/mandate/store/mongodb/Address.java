@@ -87,7 +87,7 @@ final class Address {
             throw new IllegalArgumentException("the address of MongoDB names no database: write it as " + EXAMPLE);
         }
         String collection = Objects.requireNonNullElse(parsed.getCollection(), MongoOptions.COLLECTION_DEFAULT);
-        Address result = new Address(parsed, new MongoOptions(database, collection, timeout), environment);
+        Address result = new Address(parsed, new MongoOptions(database, collection, timeout, false), environment);
         result.logIgnoredAndUnsafeOptions();
         return result;
     }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * and its recent operations. Not thread-safe.
  *
  * <p>The value is {@code {election, token, writer, version, operations: [{id, result, kept}]}}. The version increases
- * with each write, so that no write is a no-op and each needs a majority's acknowledgement. Guards of release 0.0.3 and
- * earlier drop {@code writer} when they write, but preserve the operations.
+ * with each write, so that no write is a no-op and each needs a majority's acknowledgement. A document that release
+ * 0.0.3 or earlier wrote last has no {@code writer}.
  */
 final class DocumentStamp {
     static final String FIELD = "_mandate";
@@ -77,7 +77,7 @@ final class DocumentStamp {
 
     /**
      * Adds an operation, and removes the oldest ones beyond the retention count. It removes only operations that were
-     * recorded with the same count, or by release 0.0.3 or earlier, which records no count.
+     * recorded with the same count, or by release 0.0.3 or earlier, which recorded no count.
      */
     void record(String operationId, String result, int retention) {
         BsonInt32 kept = new BsonInt32(retention);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * tests can inject faults.
  *
  * <p>A document is {@code {_id: resource, election, token, version, writer, writerVersion}}. Guards of release 0.0.3
- * and earlier increment {@code version} without updating {@code writer}, so that field is valid only while
+ * and earlier incremented {@code version} without updating {@code writer}, so that field is valid only while
  * {@code writerVersion} equals {@code version}.
  */
 class FenceCollection {

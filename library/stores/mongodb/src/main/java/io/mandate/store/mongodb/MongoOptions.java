@@ -44,11 +44,6 @@ public record MongoOptions(String database, String collection, Duration timeout,
         }
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
-    public MongoOptions(String database, String collection, Duration timeout) {
-        this(database, collection, timeout, false);
-    }
-
     /** Returns the default options for a database, with the collection {@value #COLLECTION_DEFAULT}. */
     public static MongoOptions of(String database) {
         return new MongoOptions(database, COLLECTION_DEFAULT, TIMEOUT_DEFAULT, true);

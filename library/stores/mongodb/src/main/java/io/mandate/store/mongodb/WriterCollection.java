@@ -30,7 +30,7 @@ import org.bson.conversions.Bson;
  * </pre>
  *
  * <p>The second kind is for transactions that the application has started. Such a document is written outside the
- * transaction, whose snapshot may not contain it, so a later term deletes it. Release 0.0.3 and earlier ignore it.
+ * transaction, whose snapshot may not contain it, so a later term deletes it.
  */
 final class WriterCollection {
     static final String NAME = "mandate_writer";

@@ -50,11 +50,6 @@ public record S3Options(
         requireBetween("pause between polls", Duration.ZERO, pollPauseMin);
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
-    public S3Options(String bucket, String prefix, Duration timeout, Duration pollPauseMin) {
-        this(bucket, prefix, timeout, pollPauseMin, false);
-    }
-
     private static void requireBetween(String what, Duration min, Duration value) {
         if (value.compareTo(min) < 0 || value.compareTo(MAX) > 0) {
             throw new IllegalArgumentException("a " + what + " of " + value + " for S3 is not between " + min + " and "

@@ -70,29 +70,6 @@ public record ZooKeeperOptions(
         clientProperties = Map.copyOf(clientProperties);
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
-    public ZooKeeperOptions(
-            String servers,
-            String root,
-            Duration timeout,
-            String digest,
-            boolean creatorOnly,
-            Map<String, String> clientProperties,
-            @Nullable Path digestFile) {
-        this(servers, root, timeout, digest, creatorOnly, clientProperties, digestFile, false);
-    }
-
-    /** Creates options with a fixed request timeout and no digest file. */
-    public ZooKeeperOptions(
-            String servers,
-            String root,
-            Duration timeout,
-            String digest,
-            boolean creatorOnly,
-            Map<String, String> clientProperties) {
-        this(servers, root, timeout, digest, creatorOnly, clientProperties, null);
-    }
-
     static boolean isDigest(String text) {
         return text.indexOf(':') > 0;
     }

@@ -225,7 +225,7 @@ class StoreConfiguration {
 
     private static JdbcOptions options(StoreProperties properties, @Nullable DataSource notifications) {
         return new JdbcOptions(
-                properties.jdbc().table(), properties.jdbc().replication(), properties.timeout(), notifications);
+                properties.jdbc().table(), properties.jdbc().replication(), properties.timeout(), notifications, false);
     }
 
     /** Stops the embedded node. Spring has closed the store by now, because it destroys beans in reverse order. */

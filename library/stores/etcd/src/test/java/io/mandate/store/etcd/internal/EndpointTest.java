@@ -1,4 +1,4 @@
-package io.mandate.store.etcd;
+package io.mandate.store.etcd.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

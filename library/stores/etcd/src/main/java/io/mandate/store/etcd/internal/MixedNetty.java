@@ -1,4 +1,4 @@
-package io.mandate.store.etcd;
+package io.mandate.store.etcd.internal;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Explains a failure by jars of Netty that are from different release lines, which do not work together. */
-final class MixedNetty {
+public final class MixedNetty {
     private static final String VERSION = ".version";
 
     private MixedNetty() {}
 
     /** Returns the versions and the remedy, or empty if the class loader has Netty of one line. */
-    static Optional<String> in(ClassLoader loader) {
+    public static Optional<String> in(ClassLoader loader) {
         Properties jars = new Properties();
         try {
             for (URL file : Collections.list(loader.getResources("META-INF/io.netty.versions.properties"))) {

@@ -1,7 +1,8 @@
-package io.mandate.store.etcd;
+package io.mandate.store.etcd.internal;
 
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
+import io.mandate.store.etcd.EtcdOptions;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param host a host name or an IP address; an IPv6 address has no brackets here
  * @param port the port, from 1 to 65535
  * @param encrypted whether to use TLS, by default with the CAs that the JVM trusts
- * @apiNote For applications.
  */
 public record Endpoint(String host, int port, boolean encrypted) {
     private static final int PORT_MAX = 65_535;
