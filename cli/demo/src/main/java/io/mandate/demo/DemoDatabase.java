@@ -33,8 +33,7 @@ final class DemoDatabase implements DataSource {
         });
         String file = environment.getOrDefault("MANDATE_JDBC_PASSWORD_FILE", "");
         if (!file.isEmpty()) {
-            login.setProperty(
-                    "password", TextFile.firstLine(Path.of(file), PASSWORD_BYTES_MAX));
+            login.setProperty("password", TextFile.firstLine(Path.of(file), PASSWORD_BYTES_MAX));
         }
         return DriverManager.getConnection(address, login);
     }

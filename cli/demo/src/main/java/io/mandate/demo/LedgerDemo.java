@@ -127,10 +127,9 @@ final class LedgerDemo {
 
     private int storeLeader() throws InterruptedException {
         EtcdOptions options = EtcdOptions.ofAddress(nodes.store());
-        List<ManagedChannel> channels =
-                options.security().channelBuilders(options.endpoints()).stream()
-                        .map(ManagedChannelBuilder::build)
-                        .toList();
+        List<ManagedChannel> channels = options.security().channelBuilders(options.endpoints()).stream()
+                .map(ManagedChannelBuilder::build)
+                .toList();
         try {
             return waiting.forValue(
                     "a node that leads the store",

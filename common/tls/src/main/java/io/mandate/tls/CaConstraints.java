@@ -59,7 +59,7 @@ final class CaConstraints {
      */
     static void check(List<X509Certificate> trusted, List<X509Certificate> chain, Usage usage, @Nullable String host)
             throws CertificateException {
-        X509Certificate own = chain.get(0);
+        X509Certificate own = chain.getFirst();
         if (trusted.stream().anyMatch(known -> isTrustedAs(own, known))) {
             return;
         }
@@ -84,7 +84,7 @@ final class CaConstraints {
 
     private boolean leadsToTrust(List<X509Certificate> path) throws CertificateException {
         for (X509Certificate ca : candidates) {
-            if (!path.contains(ca) && hasSigned(ca, path.get(path.size() - 1)) && allows(ca, path)) {
+            if (!path.contains(ca) && hasSigned(ca, path.getLast()) && allows(ca, path)) {
                 List<X509Certificate> longer = new ArrayList<>(path);
                 longer.add(ca);
                 if (trusted.contains(ca) || leadsToTrust(longer)) {

@@ -67,7 +67,7 @@ final class NameConstraints {
         try {
             List<Name> names = new ArrayList<>();
             below.forEach(certificate -> names.addAll(alternativeNames(certificate)));
-            if (host != null && alternativeNames(below.get(0)).stream().noneMatch(name -> name.kind() == HOST)) {
+            if (host != null && alternativeNames(below.getFirst()).stream().noneMatch(name -> name.kind() == HOST)) {
                 names.add(new Name(HOST, host.toLowerCase(Locale.ROOT)));
             }
             NameConstraints constraints = new NameConstraints(ca);

@@ -52,7 +52,7 @@ final class NamelessCertificate extends ForwardingCertificate {
      */
     private static byte[] withNames(byte[] der) throws CertificateException {
         List<byte[]> parts = Der.fields(der);
-        List<byte[]> signed = parts.isEmpty() ? List.of() : Der.fields(parts.get(0));
+        List<byte[]> signed = parts.isEmpty() ? List.of() : Der.fields(parts.getFirst());
         if (signed.stream().noneMatch(field -> Arrays.equals(field, NO_NAME))) {
             throw new CertificateException("no name is empty");
         }
@@ -68,7 +68,7 @@ final class NamelessCertificate extends ForwardingCertificate {
 
     @Override
     public byte[] getTBSCertificate() {
-        return Der.fields(encoded).get(0);
+        return Der.fields(encoded).getFirst();
     }
 
     @Override

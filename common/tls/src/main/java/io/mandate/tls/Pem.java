@@ -33,8 +33,8 @@ public final class Pem {
      */
     public static KeyManagerFactory keys(String chain, String key) throws GeneralSecurityException {
         List<X509Certificate> certificates = certificates(chain);
-        PrivateKey parsed = PrivateKeys.parseFor(certificates.get(0).getPublicKey(), key);
-        if (!arePair(parsed, certificates.get(0).getPublicKey())) {
+        PrivateKey parsed = PrivateKeys.parseFor(certificates.getFirst().getPublicKey(), key);
+        if (!arePair(parsed, certificates.getFirst().getPublicKey())) {
             throw new GeneralSecurityException("the private key is not that of the first certificate:"
                     + " use the matching key, and put its certificate first in the chain");
         }

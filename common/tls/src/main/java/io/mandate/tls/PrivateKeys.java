@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * SEC 1 (RFC 5915), which the tools that set up clusters write.
  *
  * <p>No library call replaces this class. The JDK's {@code PEMDecoder} is a preview API in Java 25. Bouncy Castle's
- * {@code PEMParser} needs three jars of 9.5 MB in each client of etcd or Kubernetes. Netty reads the two older forms only
- * through Bouncy Castle.
+ * {@code PEMParser} needs three jars of 9.5 MB in each client of etcd or Kubernetes. Netty reads the two older forms
+ * only through Bouncy Castle.
  */
 public final class PrivateKeys {
     private static final Pattern PEM =

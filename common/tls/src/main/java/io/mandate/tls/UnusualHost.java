@@ -41,7 +41,7 @@ record UnusualHost(String name) {
         return alternatives == null
                 ? List.of()
                 : alternatives.stream()
-                        .filter(alternative -> alternative.get(0).equals(DNS_NAME))
+                        .filter(alternative -> alternative.getFirst().equals(DNS_NAME))
                         .map(alternative -> (String) alternative.get(1))
                         .toList();
     }

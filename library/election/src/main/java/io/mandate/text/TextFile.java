@@ -43,7 +43,8 @@ public final class TextFile {
         try {
             text = UTF_8.newDecoder().decode(input).toString();
         } catch (CharacterCodingException malformed) {
-            long line = new String(bytes, 0, input.position() + 1, UTF_8).lines().count();
+            long line =
+                    new String(bytes, 0, input.position() + 1, UTF_8).lines().count();
             throw new IllegalArgumentException(origin + ", line " + line
                     + ", has bytes that are not UTF-8, perhaps UTF-16 or Latin-1: save it as UTF-8");
         }

@@ -106,7 +106,7 @@ final class SharedPoll implements AutoCloseable {
             present.survey.read(names, keys);
             keys.absent().forEach(name -> keys.notice(store.absenceOf(present.store, group, name)));
             boolean hasNone = !names.isEmpty() && keys.absent().containsAll(names);
-            int home = hasNone ? store.homeOf(present.store, names.get(0)) : group;
+            int home = hasNone ? store.homeOf(present.store, names.getFirst()) : group;
             ElectionIndex index = new ElectionIndex(keys, ElectionIndex.KEYS_MAX);
             long endNanos = clock.getAsLong();
             // Do not scale the pause by the first poll, which also loads classes, logs in, and reads every record.

@@ -153,13 +153,13 @@ public final class ElectionIndex {
         List<StoredKey> queue = candidates(election);
         return queue.isEmpty()
                 ? 0
-                : tokenOffsets.applyAsLong(election) + queue.get(0).creation();
+                : tokenOffsets.applyAsLong(election) + queue.getFirst().creation();
     }
 
     /** Whether an election has a leader whose lease may have run out. */
     boolean isUnconfirmed(String election) {
         List<StoredKey> queue = candidates(election);
-        return !queue.isEmpty() && keys.isUnconfirmed(queue.get(0).leaseId());
+        return !queue.isEmpty() && keys.isUnconfirmed(queue.getFirst().leaseId());
     }
 
     /** Returns the state of an unfinished run that the given term has started. */

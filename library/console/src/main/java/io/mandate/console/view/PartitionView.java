@@ -29,7 +29,7 @@ public final class PartitionView {
                             .with("owned", index.owned(name)));
         }
         if (!names.isEmpty()) {
-            view.with("map", map(index, names.contains(request.name()) ? request.name() : names.get(0)));
+            view.with("map", map(index, names.contains(request.name()) ? request.name() : names.getFirst()));
         }
         return view;
     }
@@ -44,7 +44,7 @@ public final class PartitionView {
                 map.add("owners", NO_OWNER);
                 continue;
             }
-            byte[] owner = candidates.get(0).value();
+            byte[] owner = candidates.getFirst().value();
             map.add("owners", members.computeIfAbsent(ByteBuffer.wrap(owner), first -> {
                 map.add("members", Views.shortened(owner));
                 return members.size();

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads passwords or tokens from a file that may be replaced while the process runs. The file is in UTF-8,
- * with or without a byte order mark, and has at most {@value #BYTES_MAX} bytes. No message shows the content of the
- * file. This class is thread-safe.
+ * Reads passwords or tokens from a file that may be replaced while the process runs. The file is in UTF-8, with or
+ * without a byte order mark, and has at most {@value #BYTES_MAX} bytes. No message shows the content of the file. This
+ * class is thread-safe.
  *
  * @apiNote For integrations.
  */
@@ -69,7 +69,8 @@ public final class SecretFile {
     private List<String> read() {
         List<String> lines;
         try {
-            lines = TextFile.read(file, BYTES_MAX).lines()
+            lines = TextFile.read(file, BYTES_MAX)
+                    .lines()
                     .filter(line -> !line.isBlank())
                     .toList();
         } catch (IllegalArgumentException unreadable) {

@@ -45,7 +45,7 @@ final class Extents {
     void limitTo(int count) {
         while (ranges.size() > count) {
             Range oldest = ranges.remove(0);
-            ranges.set(0, new Range(oldest.from(), ranges.get(0).to()));
+            ranges.set(0, new Range(oldest.from(), ranges.getFirst().to()));
         }
     }
 

@@ -52,7 +52,7 @@ record FenceRecord(Fence fence, long version, List<Writer> writers) {
     }
 
     private String lastSession() {
-        return writers.get(writers.size() - 1).session();
+        return writers.getLast().session();
     }
 
     /**

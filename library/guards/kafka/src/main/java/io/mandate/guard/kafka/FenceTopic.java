@@ -117,7 +117,7 @@ final class FenceTopic {
     }
 
     static int replicasOf(TopicDescription topic) {
-        return topic.partitions().get(0).replicas().size();
+        return topic.partitions().getFirst().replicas().size();
     }
 
     /** Returns a topic's settings, except those whose values the cluster hides. */

@@ -219,7 +219,7 @@ final class TopicCreation {
         }
         int replicas = FenceTopic.replicasOf(
                 deadline.await(described).values().iterator().next());
-        Map<String, String> settings = combinations(inSync(Map.of(), replicas)).get(0);
+        Map<String, String> settings = combinations(inSync(Map.of(), replicas)).getFirst();
         try {
             topic.check(brokers(), replicas, settings);
             List<AlterConfigOp> changes = settings.entrySet().stream()

@@ -152,8 +152,6 @@ class AzureBlobStoreTest {
     }
 
     private static Set<String> threads() {
-        // Before Java 21 an HTTP client ends when it is garbage.
-        System.gc();
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("mandate-azure") || name.startsWith("HttpClient"))

@@ -50,31 +50,25 @@ final class Failures {
     }
 
     private String reason(Throwable failure) {
-        if (failure instanceof AllNodesFailedException several) {
-            return reason(several.getAllErrors());
-        }
         String message = String.valueOf(failure.getMessage());
-        if (failure instanceof TimeoutException) {
-            return "no node has accepted a session yet; see whether they run, and this host reaches them";
-        }
-        if (failure instanceof DriverTimeoutException) {
-            return "no answer within " + timeout.present().toMillis() + " ms; see whether most nodes work";
-        }
-        if (failure instanceof ClosedConnectionException || failure instanceof HeartbeatException) {
-            return "a node closed the connection before it answered, or was silent; later requests go to another one";
-        }
-        if (failure instanceof UnavailableException) {
-            return message + "; start the nodes that are down, and have 3 replicas or more";
-        }
-        if (failure instanceof AuthenticationException) {
-            return message + "; correct the user and the password of this process";
-        }
-        return failure instanceof UnauthorizedException ? message + remedy(message) : message;
+        return switch (failure) {
+            case AllNodesFailedException several -> reason(several.getAllErrors());
+            case TimeoutException _ ->
+                "no node has accepted a session yet; see whether they run, and this host reaches them";
+            case DriverTimeoutException _ ->
+                "no answer within " + timeout.present().toMillis() + " ms; see whether most nodes work";
+            case ClosedConnectionException _, HeartbeatException _ ->
+                "a node closed the connection before it answered, or was silent; later requests go to another one";
+            case UnavailableException _ -> message + "; start the nodes that are down, and have 3 replicas or more";
+            case AuthenticationException _ -> message + "; correct the user and the password of this process";
+            case UnauthorizedException _ -> message + remedy(message);
+            default -> message;
+        };
     }
 
     private String reason(Map<Node, List<Throwable>> errors) {
         for (Map.Entry<Node, List<Throwable>> error : errors.entrySet()) {
-            Throwable first = error.getValue().get(0);
+            Throwable first = error.getValue().getFirst();
             if (first instanceof ConnectionInitException) {
                 return "no session with the node at " + error.getKey().getEndPoint() + " (" + first.getCause()
                         + "); see whether it runs, this host reaches it, and both use TLS or neither";

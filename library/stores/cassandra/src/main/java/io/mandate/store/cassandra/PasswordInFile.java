@@ -24,7 +24,8 @@ final class PasswordInFile extends PlainTextAuthProviderBase {
     @Override
     protected Credentials getCredentials(EndPoint node, String serverAuthenticator) {
         try {
-            return new Credentials(user.toCharArray(), password.lines().get(0).toCharArray());
+            return new Credentials(
+                    user.toCharArray(), password.lines().getFirst().toCharArray());
         } catch (StoreException unusable) {
             throw new AuthenticationException(node, String.valueOf(unusable.getMessage()), unusable);
         }

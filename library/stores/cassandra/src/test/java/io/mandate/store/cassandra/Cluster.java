@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,11 +38,8 @@ final class Cluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(2);
     private static final Duration DEFINITION = Duration.ofSeconds(30);
 
-    /** Cassandra 5.0 needs the security manager, which JDK 24 has removed: on a later JDK, name the java of JDK 17. */
-    private static final String JAVA = System.getenv()
-            .getOrDefault(
-                    "CASSANDRA_JAVA_BIN",
-                    ProcessHandle.current().info().command().orElse("java"));
+    /** Cassandra 5.0 needs the security manager, which JDK 24 has removed, so it runs on JDK 17. */
+    private static final String JAVA_VARIABLE = "CASSANDRA_JAVA_BIN";
 
     /** What Cassandra opens in its own file {@code jvm17-server.options}. */
     private static final String OPENED = "java.io java.lang java.lang.module java.lang.reflect java.math java.nio"
@@ -134,11 +132,14 @@ final class Cluster implements AutoCloseable {
     }
 
     private static List<String> command(Path directory, String settings) throws IOException {
+        String java = Objects.requireNonNull(
+                System.getenv(JAVA_VARIABLE),
+                JAVA_VARIABLE + " must name the java of JDK 17: see verify/servers/install");
         Path yaml = Files.writeString(directory.resolve("cassandra.yaml"), settings);
         Path log = Files.writeString(directory.resolve("logback.xml"), LOG);
         return Stream.of(
                         Stream.of(
-                                JAVA,
+                                java,
                                 "-Xmx256m",
                                 "-XX:TieredStopAtLevel=1",
                                 "-XX:+UseSerialGC",

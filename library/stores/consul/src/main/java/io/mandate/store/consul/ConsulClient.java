@@ -42,7 +42,7 @@ final class ConsulClient implements AutoCloseable {
                         file,
                         "one line with the secret id of an ACL token",
                         lines -> lines.size() == 1
-                                && ConsulOptions.isToken(lines.get(0).strip()));
+                                && ConsulOptions.isToken(lines.getFirst().strip()));
     }
 
     RequestTimeout timeout() {
@@ -97,7 +97,9 @@ final class ConsulClient implements AutoCloseable {
      * may silently hide keys from a token that has lost its rights.
      */
     private String token() {
-        return tokenFile == null ? options.token() : tokenFile.lines().get(0).strip();
+        return tokenFile == null
+                ? options.token()
+                : tokenFile.lines().getFirst().strip();
     }
 
     boolean isClosed() {

@@ -73,7 +73,7 @@ final class Transactions {
             if (answer.statusCode() == CONFLICT && answer.body().contains("index is stale")) {
                 return Optional.empty();
             }
-            return Optional.of(entries("write", answer).get(0).modifyIndex());
+            return Optional.of(entries("write", answer).getFirst().modifyIndex());
         });
     }
 

@@ -253,8 +253,6 @@ class ConsulStoreTest {
     }
 
     private static Set<String> threads() {
-        // Before Java 21 an HTTP client ends when it is garbage.
-        System.gc();
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("mandate-consul") || name.startsWith("HttpClient"))

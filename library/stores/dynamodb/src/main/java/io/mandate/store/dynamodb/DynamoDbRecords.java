@@ -96,7 +96,7 @@ final class DynamoDbRecords implements CasStore, RequestTimeout.Owner {
 
     @Override
     public CompletionStage<VersionedRecord> read(String name) {
-        return readAll(List.of(name)).thenApply(found -> found.get(0));
+        return readAll(List.of(name)).thenApply(found -> found.getFirst());
     }
 
     @Override

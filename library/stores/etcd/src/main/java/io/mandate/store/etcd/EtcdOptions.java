@@ -51,9 +51,6 @@ public record EtcdOptions(
         }
     }
 
-    /** @deprecated use {@link #of}, {@link #withRequestTimeout} and {@link #withGroup} */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency.
     /** Returns the default options for the endpoints: group 0, no certificates and no user. */
     public static EtcdOptions of(List<String> endpoints) {
         return new EtcdOptions(endpoints, REQUEST_TIMEOUT_DEFAULT, 0, EtcdSecurity.NONE, true);

@@ -115,8 +115,7 @@ public final class EtcdStore implements LeaseStore, RequestTimeout.Owner {
     }
 
     private static EtcdStore open(EtcdOptions options, Consumer<ManagedChannelBuilder<?>> customizer) {
-        List<ManagedChannelBuilder<?>> builders =
-                options.security().channelBuilders(options.endpoints());
+        List<ManagedChannelBuilder<?>> builders = options.security().channelBuilders(options.endpoints());
         builders.forEach(builder -> customizer.accept(
                 builder.maxInboundMessageSize(Refusals.RESPONSE_BYTES_MAX).directExecutor()));
         Endpoints endpoints = new Endpoints(

@@ -136,7 +136,7 @@ final class MarkedWrites {
         List<KeyValue> marks = answer.getResponses(1).getResponseRange().getKvsList();
         if (!marks.isEmpty()) {
             return CompletableFuture.completedFuture(
-                    new GuardedWrite.Written<>(marks.get(0).getModRevision()));
+                    new GuardedWrite.Written<>(marks.getFirst().getModRevision()));
         }
         boolean leads = answer.getResponses(0).getResponseRange().getKvsList().stream()
                 .anyMatch(kv -> kv.getCreateRevision() == holder.leader().creation());

@@ -65,9 +65,10 @@ final class StoreFence {
             if (election.isEmpty()) {
                 return take(term, 0);
             }
-            long seen = election.get(0).getModRevision();
+            long seen = election.getFirst().getModRevision();
             Fence present = parse(
-                    election.get(0), answer.getResponses(1).getResponseRange().getKvsList());
+                    election.getFirst(),
+                    answer.getResponses(1).getResponseRange().getKvsList());
             return present.admit(resource, term).equals(present)
                     ? CompletableFuture.completedFuture(seen)
                     : take(term, seen);

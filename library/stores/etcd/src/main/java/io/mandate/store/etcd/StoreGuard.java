@@ -211,7 +211,7 @@ public final class StoreGuard implements Guard<StoreChanges> {
         }
 
         T result() {
-            return results.get(0);
+            return results.getFirst();
         }
     }
 

@@ -85,7 +85,7 @@ final class CheckedTable {
                         writeBarrier(
                                 connection,
                                 table,
-                                RecordVersion.parse(found.get(0).version()).timeline());
+                                RecordVersion.parse(found.getFirst().version()).timeline());
                     } catch (StoreException failure) {
                         if (failure.getCause() instanceof SQLException refusal && SqlFailures.isOfDefinition(refusal)) {
                             // Skip the barrier for a read-only user, who cannot have written a key with which to lead.
@@ -141,7 +141,7 @@ final class CheckedTable {
         for (int tries = 0; tries < BARRIER_TRIES_MAX; tries++) {
             String name = BARRIERS + ThreadLocalRandom.current().nextInt(BARRIER_ROWS);
             String version =
-                    table.read(connection, List.of(name)).records().get(0).version();
+                    table.read(connection, List.of(name)).records().getFirst().version();
             // Check the timeline again, because behind a pooler two statements on one connection may reach different
             // servers.
             if (!RecordVersion.parse(version).timeline().equals(timeline)) {

@@ -5,9 +5,7 @@ import io.mandate.election.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/**
- * The databases that {@link JdbcStore} supports, and the differences of their SQL.
- */
+/** The databases that {@link JdbcStore} supports, and the differences of their SQL. */
 enum Dialect {
     /** PostgreSQL 10 or later, and databases that use its protocol. */
     POSTGRESQL("VARCHAR", "BYTEA"),

@@ -126,8 +126,8 @@ final class Discovery {
                         connection,
                         "SELECT current_setting('default_transaction_use_follower_reads'),"
                                 + " current_setting('transaction_read_only')")
-                .get(0);
-        requireSetting("default_transaction_use_follower_reads", settings.get(0), "off");
+                .getFirst();
+        requireSetting("default_transaction_use_follower_reads", settings.getFirst(), "off");
         if (settings.get(1).equals("on")) {
             throw UnsuitableServerException.standby(table(), " (transaction_read_only is on)");
         }

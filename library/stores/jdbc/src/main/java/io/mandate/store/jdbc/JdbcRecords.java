@@ -103,15 +103,15 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
 
     @Override
     public CompletableFuture<VersionedRecord> read(String name) {
-        return readAll(List.of(name)).thenApply(found -> found.get(0));
+        return readAll(List.of(name)).thenApply(found -> found.getFirst());
     }
 
     @Override
     public CompletableFuture<List<VersionedRecord>> readAll(List<String> names) {
         Duration limit = timeout.present();
-        return ask(names.get(0), limit, connection -> table.read(connection, names, limit))
+        return ask(names.getFirst(), limit, connection -> table.read(connection, names, limit))
                 .thenApply(found -> {
-                    noteTimeline(RecordVersion.parse(found.get(0).version()).timeline());
+                    noteTimeline(RecordVersion.parse(found.getFirst().version()).timeline());
                     return found;
                 });
     }

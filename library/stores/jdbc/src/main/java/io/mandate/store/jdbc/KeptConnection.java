@@ -91,7 +91,7 @@ final class KeptConnection implements LeaseBinding {
     /** Returns those of the named connections that have closed, for {@link CasStore#closedAmong}. */
     static Set<String> closedAmong(Connection connection, Set<String> names) throws SQLException {
         return Queries.rows(connection, CLOSED, String.join(" ", names)).stream()
-                .map(row -> row.get(0))
+                .map(row -> row.getFirst())
                 .collect(Collectors.toSet());
     }
 

@@ -47,7 +47,7 @@ record MySqlVariables(Map<String, String> values) {
     MySqlVariables readAgain(Connection connection) throws SQLException {
         List<String> names = WANTED.stream().filter(values::containsKey).toList();
         String sql = names.stream().map(name -> "@@" + name).collect(Collectors.joining(", ", "SELECT ", ""));
-        List<String> row = Queries.rows(connection, sql).get(0);
+        List<String> row = Queries.rows(connection, sql).getFirst();
         Map<String, String> present = new HashMap<>();
         for (int i = 0; i < names.size(); i++) {
             present.put(names.get(i), row.get(i));

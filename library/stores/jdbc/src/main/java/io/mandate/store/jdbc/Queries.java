@@ -25,7 +25,7 @@ final class Queries {
     /** Runs a query, and returns the first column of its first row, or an empty string if there is no row. */
     static String text(Connection connection, String sql, String... parameters) throws SQLException {
         List<List<String>> rows = rows(connection, sql, parameters);
-        return rows.isEmpty() ? "" : rows.get(0).get(0);
+        return rows.isEmpty() ? "" : rows.getFirst().getFirst();
     }
 
     static List<List<String>> rows(Connection connection, String sql, String... parameters) throws SQLException {

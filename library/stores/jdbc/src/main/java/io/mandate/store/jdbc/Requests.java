@@ -379,7 +379,7 @@ final class Requests {
         if (closed && workers.isEmpty()) {
             threads.shutdown();
         }
-        return added.isEmpty() ? null : added.get(0);
+        return added.isEmpty() ? null : added.getFirst();
     }
 
     private StoreException closed() {

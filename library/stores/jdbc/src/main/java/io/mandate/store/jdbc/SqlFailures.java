@@ -80,14 +80,13 @@ final class SqlFailures {
      * reach a more suitable server.
      */
     static boolean leavesConnectionSound(Throwable thrown) {
-        if (thrown instanceof StoreException) {
-            return thrown.getCause() == null || leavesConnectionSound(thrown.getCause());
-        }
-        return thrown instanceof SQLException failure
-                && !(failure instanceof UnsuitableServerException)
-                && !(failure instanceof SQLRecoverableException)
-                && !UNSOUND.matcher(state(failure)).matches()
-                && !UNSOUND_CODES.contains(failure.getErrorCode());
+        return switch (thrown) {
+            case StoreException _ -> thrown.getCause() == null || leavesConnectionSound(thrown.getCause());
+            case UnsuitableServerException _, SQLRecoverableException _ -> false;
+            case SQLException failure ->
+                !UNSOUND.matcher(state(failure)).matches() && !UNSOUND_CODES.contains(failure.getErrorCode());
+            default -> false;
+        };
     }
 
     /**
@@ -95,11 +94,12 @@ final class SqlFailures {
      * user stays open, but sees no table or has no rights.
      */
     static boolean mayBeOfSession(Throwable thrown) {
-        if (thrown instanceof StoreException) {
-            return thrown.getCause() != null && mayBeOfSession(thrown.getCause());
-        }
-        return thrown instanceof SQLException failure
-                && (isOfDefinition(failure) || state(failure).startsWith(AUTHORIZATION));
+        return switch (thrown) {
+            case StoreException _ -> thrown.getCause() != null && mayBeOfSession(thrown.getCause());
+            case SQLException failure ->
+                isOfDefinition(failure) || state(failure).startsWith(AUTHORIZATION);
+            default -> false;
+        };
     }
 
     private static String state(SQLException failure) {

@@ -175,7 +175,7 @@ final class TableOfPool {
     /** Returns the schemas (on MySQL, the catalogs) that have a table with the store's name. */
     private List<String> schemasWithTable(Connection own) throws SQLException {
         DatabaseMetaData server = own.getMetaData();
-        String name = JdbcOptions.partsOf(table).get(0);
+        String name = JdbcOptions.partsOf(table).getFirst();
         if (!table.startsWith("\"") && server.storesUpperCaseIdentifiers()) {
             name = name.toUpperCase(Locale.ROOT);
         } else if (!table.startsWith("\"") && server.storesLowerCaseIdentifiers()) {

@@ -100,7 +100,7 @@ final class Workers {
         }
         for (Worker first : all) {
             if (first.unansweredSinceStart && first.isOverdue(nowNanos)) {
-                Worker last = all.get(all.size() - 1);
+                Worker last = all.getLast();
                 long pauseNanos = Math.max(timeoutNanos, (last.startNanos - first.startNanos) / 2);
                 return nowNanos - last.startNanos >= pauseNanos;
             }
@@ -129,7 +129,7 @@ final class Workers {
     /** Returns the only worker, or null unless there is exactly one. */
     @Nullable
     Worker sole() {
-        return all.size() == 1 ? all.get(0) : null;
+        return all.size() == 1 ? all.getFirst() : null;
     }
 
     boolean isEmpty() {

@@ -11,7 +11,6 @@ import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.spi.TermText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -251,7 +250,9 @@ class MigrationToolsTest {
             String file = "R__mandate_" + part + ".sql";
             String resource = folder + "/" + vendor + "/" + file;
             try (InputStream text = getClass().getClassLoader().getResourceAsStream(resource)) {
-                Files.write(migrations.resolve(file), Objects.requireNonNull(text, resource).readAllBytes());
+                Files.write(
+                        migrations.resolve(file),
+                        Objects.requireNonNull(text, resource).readAllBytes());
             }
         }
     }

@@ -157,7 +157,8 @@ class PostgresConnectionsTest {
     void notificationsFromAPoolOfOneDoNotKeepTheStoreFromLeading() throws Exception {
         try (HikariDataSource pool = Server.pool(createUser("cramped", ""))) {
             pool.setMaximumPoolSize(1);
-            JdbcOptions options = new JdbcOptions("mandate", Replication.UNDECLARED, Duration.ofSeconds(1), pool, false);
+            JdbcOptions options =
+                    new JdbcOptions("mandate", Replication.UNDECLARED, Duration.ofSeconds(1), pool, false);
             try (LeaseStore store = JdbcStore.borrowing(pool, options)) {
                 AtomicInteger calls = new AtomicInteger();
                 store.watch("e/", calls::incrementAndGet);

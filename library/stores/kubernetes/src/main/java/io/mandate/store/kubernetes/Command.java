@@ -42,7 +42,7 @@ final class Command {
     }
 
     static Json run(List<String> command, Map<String, String> environment, String remedy, Duration limit) {
-        String program = command.get(0);
+        String program = command.getFirst();
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
         try {

@@ -75,21 +75,13 @@ final class Connections implements AutoCloseable {
         return List.copyOf(streams);
     }
 
-    /**
-     * Shuts the client down. Before Java 21 that is impossible, and its connections and thread end when it is garbage
-     * collected.
-     */
+    /** Shuts the client down, which fails its requests. */
     @Override
     public synchronized void close() {
-        HttpClient client = present;
+        if (present != null) {
+            present.shutdownNow();
+        }
         present = null;
         closed = true;
-        if (client instanceof AutoCloseable) {
-            try {
-                HttpClient.class.getMethod("shutdownNow").invoke(client);
-            } catch (ReflectiveOperationException impossible) {
-                throw new IllegalStateException("Java's HTTP client has no shutdownNow()", impossible);
-            }
-        }
     }
 }

@@ -64,7 +64,8 @@ final class KubeconfigEntry {
     String pem(String setting) {
         String data = setting + "-data";
         if (!has(setting)) {
-            return PemFiles.decode("the kubeconfig's " + data, Base64.getDecoder().decode(settings.text(data)));
+            return PemFiles.decode(
+                    "the kubeconfig's " + data, Base64.getDecoder().decode(settings.text(data)));
         }
         if (has(data)) {
             throw new IllegalStateException(

@@ -137,7 +137,7 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
 
     private static long epochAt(Instant time) {
         long epoch = (time.getEpochSecond() - EPOCHS_BEGIN_SECONDS) >> EPOCH_BITS;
-        return Math.max(0, Math.min(epoch, VersionedRecord.EPOCH_MAX));
+        return Math.clamp(epoch, 0, VersionedRecord.EPOCH_MAX);
     }
 
     /**

@@ -125,7 +125,7 @@ final class Plugin {
         try {
             return certificate.isEmpty()
                     ? Instant.MAX
-                    : Pem.certificates(certificate).get(0).getNotAfter().toInstant();
+                    : Pem.certificates(certificate).getFirst().getNotAfter().toInstant();
         } catch (GeneralSecurityException malformed) {
             throw new IllegalStateException(
                     program + " has printed clientCertificateData that cannot be used: " + malformed.getMessage(),

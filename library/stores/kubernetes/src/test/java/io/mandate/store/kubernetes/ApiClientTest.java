@@ -283,8 +283,6 @@ class ApiClientTest {
                 .hasMessageContaining("closed");
         assertThatThrownBy(client.send(false, "GET", "/", "")::join).hasMessageContaining("closed");
         eventually("its threads have ended", () -> {
-            // Before Java 21, the thread of an HTTP client ends when the client is garbage.
-            System.gc();
             return ownThreads().isEmpty();
         });
     }

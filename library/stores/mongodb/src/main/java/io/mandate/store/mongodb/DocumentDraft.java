@@ -79,14 +79,15 @@ final class DocumentDraft {
         if (origin != null) {
             return merged(origin.stored(), origin.encoded(), encode(value));
         }
-        if (value instanceof Map<?, ?> fields) {
-            Map<String, @Nullable Object> copy = new LinkedHashMap<>();
-            fields.forEach((name, field) -> copy.put((String) name, restored(field)));
-            return new Document(copy);
-        }
-        return value instanceof Collection<?> elements
-                ? elements.stream().map(this::restored).toList()
-                : value;
+        return switch (value) {
+            case Map<?, ?> fields -> {
+                Map<String, @Nullable Object> copy = new LinkedHashMap<>();
+                fields.forEach((name, field) -> copy.put((String) name, restored(field)));
+                yield new Document(copy);
+            }
+            case Collection<?> elements -> elements.stream().map(this::restored).toList();
+            case null, default -> value;
+        };
     }
 
     /** Applies the work's changes to a stored value, and keeps the fields that the codec has dropped. */

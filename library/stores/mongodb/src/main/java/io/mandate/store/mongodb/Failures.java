@@ -130,16 +130,15 @@ final class Failures {
                         cause -> NO_REPLICA_SET.matcher(Causes.describe(cause)).find())) {
             return "the server is no member of a working replica set; start it with --replSet, and run rs.initiate()";
         }
-        if (failure instanceof TimeoutException || failure instanceof MongoTimeoutException) {
-            return "no answer within " + timeout.toMillis() + " ms; see whether there is a primary that this host"
-                    + " reaches, most members work, and replicaSet is the set's name"
-                    + (failure instanceof MongoException ? " (" + said + ")" : "");
-        }
-        if (failure instanceof MongoNotPrimaryException) {
-            return said + "; if it lasts, name the replicaSet in the address, without directConnection";
-        }
-        return failure instanceof MongoSocketException
-                ? said + "; see whether the server runs, and both use TLS or neither"
-                : said;
+        return switch (failure) {
+            case TimeoutException _, MongoTimeoutException _ ->
+                "no answer within " + timeout.toMillis() + " ms; see whether there is a primary that this host"
+                        + " reaches, most members work, and replicaSet is the set's name"
+                        + (failure instanceof MongoException ? " (" + said + ")" : "");
+            case MongoNotPrimaryException _ ->
+                said + "; if it lasts, name the replicaSet in the address, without directConnection";
+            case MongoSocketException _ -> said + "; see whether the server runs, and both use TLS or neither";
+            default -> said;
+        };
     }
 }

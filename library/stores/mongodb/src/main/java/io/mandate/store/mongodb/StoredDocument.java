@@ -59,7 +59,7 @@ final class StoredDocument {
                             + " one, and keep the " + DocumentStamp.FIELD + " with the largest token",
                     null);
         }
-        return found.isEmpty() ? null : found.get(0);
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     /**

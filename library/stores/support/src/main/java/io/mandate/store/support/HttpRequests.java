@@ -282,14 +282,8 @@ public final class HttpRequests implements AutoCloseable {
         // Interrupt the requests in flight. They fail at once and pass their slots to the waiting requests, which fail
         // too.
         threads.shutdownNow();
-        // HttpClient can be closed only since Java 21. On earlier versions, its threads end after it is garbage
-        // collected.
-        if (last instanceof AutoCloseable closeable) {
-            try {
-                closeable.close();
-            } catch (Exception unexpected) {
-                throw new IllegalStateException("Java's HTTP client could not be closed", unexpected);
-            }
+        if (last != null) {
+            last.close();
         }
     }
 }

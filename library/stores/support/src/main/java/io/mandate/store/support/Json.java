@@ -90,7 +90,8 @@ public final class Json {
     private Json child(String name) {
         return switch (value) {
             case JsonObject object -> of(object.get(name));
-            case JsonArray array when INDEX.matcher(name).matches() -> {
+            case JsonArray array
+            when INDEX.matcher(name).matches() -> {
                 int index = Integer.parseInt(name);
                 yield index < array.size() ? of(array.get(index)) : ABSENT;
             }
@@ -108,12 +109,16 @@ public final class Json {
 
     /** Returns the elements of this array in order, or an empty list if this value is not an array. */
     public List<Json> elements() {
-        return value instanceof JsonArray array ? array.asList().stream().map(Json::of).toList() : List.of();
+        return value instanceof JsonArray array
+                ? array.asList().stream().map(Json::of).toList()
+                : List.of();
     }
 
     /** Returns the sorted member names of this object, or an empty list if this value is not an object. */
     public List<String> names() {
-        return value instanceof JsonObject object ? object.keySet().stream().sorted().toList() : List.of();
+        return value instanceof JsonObject object
+                ? object.keySet().stream().sorted().toList()
+                : List.of();
     }
 
     /**

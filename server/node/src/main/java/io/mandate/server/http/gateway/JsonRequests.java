@@ -56,7 +56,9 @@ final class JsonRequests {
             throw invalid("the body is not UTF-8 text, but perhaps UTF-16 or Latin-1: send it in UTF-8");
         }
         int beginningBytes = Math.min(body.readableBytes(), BEGINNING_BYTES);
-        if (body.toString(body.readerIndex(), beginningBytes, UTF_8).stripLeading().startsWith("```")) {
+        if (body.toString(body.readerIndex(), beginningBytes, UTF_8)
+                .stripLeading()
+                .startsWith("```")) {
             throw invalid("the body begins with a code fence of Markdown: send only the JSON");
         }
         this.prototype = prototype;

@@ -15,7 +15,8 @@ final class ApplicationMongoStore {
     private ApplicationMongoStore() {}
 
     static LeaseStore open(ConfigurableListableBeanFactory beans, String database, StoreProperties properties) {
-        MongoOptions options = new MongoOptions(database, properties.mongodb().collection(), properties.timeout(), false);
+        MongoOptions options =
+                new MongoOptions(database, properties.mongodb().collection(), properties.timeout(), false);
         MongoClient client = beans.getBeanProvider(MongoClient.class).getIfUnique();
         if (client == null) {
             throw new MandateConfigurationException(

@@ -3,6 +3,7 @@ package io.mandate.store.etcd.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.store.etcd.EtcdOptions;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
