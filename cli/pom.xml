@@ -313,7 +313,7 @@
                     <argument>prepare</argument>
                   </arguments>
                   <environmentVariables>
-                    <JAVA_HOME>${java.home}</JAVA_HOME>
+                    <JAVA_HOME_FOR_MANDATE>${java.home}</JAVA_HOME_FOR_MANDATE>
                   </environmentVariables>
                   <successCodes>
                     <successCode>0</successCode>

@@ -1,6 +1,6 @@
 # After 'mvn package':  docker build -f deploy/Dockerfile -t mandate cli/target
 
-# Any image with a shell and Java 17 or newer. Name it by its digest to get the same one each time.
+# Any image with a shell and Java 25 or newer. Name it by its digest to get the same one each time.
 ARG BASE=docker.io/library/eclipse-temurin:25-jre
 
 FROM ${BASE} AS unpacked

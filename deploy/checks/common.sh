@@ -52,7 +52,8 @@ as_in_the_manual() { # heading
     eval "${commands//FILE/$scratch/snapshot}" >>"$scratch/manual.log"
 }
 
-# The least Debian with systemd and Java, of this system's release and mirror.
+# The least Debian with systemd, of this system's release and mirror. Debian 12 has no Java 25, so it gets the JDK that
+# runs here, in /usr/lib/jvm and not on the PATH.
 new_debian() { # directory
     needs mmdebstrap
     if [ ! -f "$WORK/debian.tar" ]; then
@@ -62,11 +63,15 @@ new_debian() { # directory
         mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' "Codename: $release" | sed -n 1p)
         [ -n "$mirror" ] || fail "apt knows no mirror of Debian $release: run 'apt-get update'"
         apt-config dump | grep -iE '^Acquire::https?::' >"$scratch/apt.conf" || true
-        TMPDIR=$scratch quietly mmdebstrap --variant=essential --include=systemd,passwd,default-jre-headless \
+        TMPDIR=$scratch quietly mmdebstrap --variant=essential --include=systemd,passwd,libstdc++6 \
             --aptopt="$scratch/apt.conf" "$release" "$WORK/debian.tar" "deb $mirror $release main"
     fi
     mkdir "$1"
     tar -xf "$WORK/debian.tar" --numeric-owner -C "$1"
+    local jdk
+    jdk=$("${JAVA_HOME:+$JAVA_HOME/bin/}java" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java.home = //p')
+    mkdir -p "$1/usr/lib/jvm/jdk"
+    tar -ch --exclude=src.zip -C "$jdk" bin conf lib release | tar -x -C "$1/usr/lib/jvm/jdk"
 }
 
 # Starts the check again on a network of its own, where all ports are free.

@@ -9,7 +9,7 @@ root=$scratch/root
 inside() { nsenter --target "$init" --all env -i PATH=/usr/sbin:/usr/bin "$@"; }
 unit() { inside systemctl show --value --property "$1" mandate; }
 as_node() { inside nsenter --target "$(unit MainPID)" --mount setpriv --reuid mandate "$@"; }
-class_archives() { find "$root/usr/share/mandate/lib" -type f ! -name '*.jar' | wc -l; }
+aot_caches() { find "$root/usr/share/mandate/lib" -type f ! -name '*.jar' | wc -l; }
 
 # systemd takes over the control group that it starts in, so it gets a new one below ours. ../check removes it.
 enter_own_cgroup() { # options of findmnt for the hierarchy, its name in /proc
@@ -52,7 +52,17 @@ next_package() { # file
     fi
 }
 
+# A package without files, which declares the JDK of the new Debian as that of a JDK's maker would.
+java_package() { # file
+    mkdir -p "$scratch/java/DEBIAN"
+    printf '%s\n' 'Package: jdk' 'Version: 25' 'Architecture: all' 'Provides: java25-runtime-headless' \
+        'Maintainer: check' 'Description: Java' >"$scratch/java/DEBIAN/control"
+    quietly dpkg-deb --build "$scratch/java" "$1"
+}
+
 check_installation() {
+    refused "the installation needs Java 25" openjdk-25-jre-headless inside dpkg -i /mnt/this.deb
+    quietly inside dpkg -i /mnt/java.deb
     quietly inside dpkg -i /mnt/this.deb
     expect "the installation starts nothing" "inactive disabled" "$(unit ActiveState) $(unit UnitFileState)"
     expect "systemd-analyze verify finds nothing" "" "$(inside systemd-analyze verify --man=no mandate.service 2>&1)"
@@ -81,8 +91,8 @@ check_service() {
     local process
     process=/proc/$(unit MainPID)
     expect "the node serves as its user" "java mandate" "$(inside cat "$process/comm") $(inside stat -c %U "$process")"
-    quietly inside grep -E '/usr/share/mandate/lib/.*\.(jsa|aot)' "$process/maps"
-    ok "it uses the archive of classes"
+    quietly inside grep -E '/usr/share/mandate/lib/.*\.aot' "$process/maps"
+    ok "it uses the AOT cache"
     refused "it cannot write outside its directory" Read-only as_node touch /var/lib/other
 }
 
@@ -93,17 +103,25 @@ check_restart() {
     ok "it is back after SIGKILL"
 }
 
+check_upgrade_without_java() {
+    local process files
+    process=$(unit MainPID) files=$(ls -iR "$root/usr/share/mandate")
+    quietly inside dpkg --remove --force-depends jdk
+    refused "an upgrade needs Java 25" openjdk-25-jre-headless inside dpkg -i /mnt/next.deb
+    expect "and leaves the node and its files" "$process $files" "$(unit MainPID) $(ls -iR "$root/usr/share/mandate")"
+    quietly inside dpkg -i /mnt/java.deb
+}
+
 check_upgrade() {
-    local process archives
-    process=$(unit MainPID) archives=$(class_archives)
+    local process caches
+    process=$(unit MainPID) caches=$(aot_caches)
     echo 'max-txn-ops: 200' >>"$root/etc/mandate/mandate.yaml"
-    next_package "$scratch/packages/next.deb"
     quietly inside dpkg -i /mnt/next.deb
     [ "$(unit MainPID)" != "$process" ] || fail "the upgrade has not restarted the node"
     expect "the upgrade returns when $(inside mandate --version | sed -n 1p) serves" active "$(unit ActiveState)"
     expect "the data are kept" hello "$(inside mandate get greeting | grep -ow hello)"
     expect "the settings are kept" 'max-txn-ops: 200' "$(tail -n 1 "$root/etc/mandate/mandate.yaml")"
-    expect "no old archive of classes stays" "$archives" "$(class_archives)"
+    expect "no old AOT cache stays" "$caches" "$(aot_caches)"
 }
 
 check_update_of_java() {
@@ -111,7 +129,7 @@ check_update_of_java() {
     inside dpkg-trigger --no-await /usr/lib/jvm
     quietly inside dpkg --triggers-only mandate
     quietly grep . <(find "$root/usr/share/mandate/lib" -type f -newer "$scratch/before-update")
-    ok "an update of Java renews the archive of classes"
+    ok "an update of Java renews the AOT cache"
 }
 
 check_removal() {
@@ -119,12 +137,13 @@ check_removal() {
     expect "the removal stops the node" inactive "$(unit ActiveState)"
     quietly inside ls /var/lib/mandate/data/log /etc/mandate/mandate.yaml
     ok "and keeps data and settings"
-    quietly inside dpkg --purge mandate
+    quietly inside dpkg --purge mandate jdk
     expect "the purge leaves no file and no account" "" "$(diff "$scratch/before" <(inventory))"
 }
 
 mkdir "$scratch/packages"
 cp "$deb" "$scratch/packages/this.deb"
+java_package "$scratch/packages/java.deb"
 new_debian "$root"
 boot
 ok "a new Debian runs, after $SECONDS s"
@@ -134,6 +153,8 @@ check_installation
 check_service
 if [ -z "${SHORT:-}" ]; then
     check_restart
+    next_package "$scratch/packages/next.deb"
+    check_upgrade_without_java
     check_upgrade
     check_update_of_java
 fi

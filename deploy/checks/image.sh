@@ -97,8 +97,8 @@ start_alone() {
 check_alone() {
     start_alone
     await "$mandate" put greeting hello --endpoints 192.0.2.1:2379
-    quietly grep -E '/opt/mandate/lib/.*\.(jsa|aot)' "/proc/$alone/maps"
-    expect "the image serves as its user, with its archive of classes" 10001 "$(stat -c %u "/proc/$alone")"
+    quietly grep -E '/opt/mandate/lib/.*\.aot' "/proc/$alone/maps"
+    expect "the image serves as its user, with its AOT cache" 10001 "$(stat -c %u "/proc/$alone")"
 }
 
 check_pods() {

@@ -35,6 +35,10 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>src/main/dist/find-java.sh</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${maven.multiModuleProjectDirectory}/LICENSE</source>
       <fileMode>0644</fileMode>
     </file>

@@ -2,7 +2,7 @@ package io.mandate.cli;
 
 import io.mandate.cli.arguments.LiteralArguments;
 import io.mandate.cli.connect.ClientLoop;
-import io.mandate.cli.environment.ClassArchive;
+import io.mandate.cli.environment.AotCache;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.output.Terminal;
 import io.mandate.demo.OwnJvm;
@@ -78,9 +78,9 @@ public final class Main implements Runnable {
         }
         // Not to a script, for which cron would send a mail.
         if (Terminal.ERROR.isPresent()) {
-            ClassArchive.unused()
+            AotCache.unused()
                     .ifPresent(name -> System.err.println("mandate: the start is slow, because the JVM has rejected "
-                            + name + ": " + ClassArchive.REMEDY));
+                            + name + ": " + AotCache.REMEDY));
         }
         int exitCode = commandLine(arguments)
                 .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))

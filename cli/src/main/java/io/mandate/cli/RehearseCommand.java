@@ -11,8 +11,8 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code mandate rehearse}: a step of {@code mandate prepare} that runs common client commands against temporary nodes,
- * so that the JVM loads their classes. It runs in a JVM of its own, so that the class archive of the client commands
- * has none of a node's classes.
+ * so that the JVM loads their classes. It runs in a JVM of its own, so that the AOT cache of the client commands has
+ * none of a node's classes.
  */
 @Command(name = "rehearse", hidden = true)
 final class RehearseCommand implements Callable<Integer> {

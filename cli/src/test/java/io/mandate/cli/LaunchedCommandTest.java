@@ -53,9 +53,9 @@ class LaunchedCommandTest {
         endpoint = node.endpoint();
         channel = NettyChannelBuilder.forTarget(endpoint).usePlaintext().build();
         Path lib = Files.createDirectories(directory.resolve("dist").resolve("lib"));
-        Files.copy(
-                Path.of("src", "main", "dist", "mandate"),
-                directory.resolve("dist").resolve("mandate"));
+        for (String script : List.of("mandate", "find-java.sh")) {
+            Files.copy(Path.of("src", "main", "dist", script), lib.resolveSibling(script));
+        }
         try (OutputStream file = Files.newOutputStream(lib.resolve("mandate-classes.jar"))) {
             new JarOutputStream(file, classesUnderTest()).close();
         }
@@ -93,7 +93,7 @@ class LaunchedCommandTest {
                 environment,
                 "mandate='sh dist/mandate'\nstore='--timeout 30s --store http://" + endpoint
                         + "'\nendpoints='--timeout 30s --endpoints " + endpoint
-                        + "'\nJAVA_HOME=\"$1\"\nexport JAVA_HOME\n" + script,
+                        + "'\nexport JAVA_HOME_FOR_MANDATE=\"$1\"\n" + script,
                 System.getProperty("java.home"));
     }
 
@@ -166,13 +166,13 @@ class LaunchedCommandTest {
 
     @Test
     @Tag("servers")
-    void anArchiveThatTheJvmRejectsIsNamedOnlyOnATerminal() throws Exception {
+    void aCacheThatTheJvmRejectsIsNamedOnlyOnATerminal() throws Exception {
         ShellScript.Outcome outcome = run(Map.of("TERM", "xterm"), """
-                stale=-Dmandate.sharedJvmOptions=-XX:SharedArchiveFile=/opt/stale.jsa
+                stale=-Dmandate.sharedJvmOptions=-XX:AOTCache=/opt/stale.aot
                 MANDATE_JAVA_OPTS=$stale $mandate --version
                 MANDATE_JAVA_OPTS="$stale -Dmandate.terminal.error=true" $mandate --version
                 """);
-        assertThat(outcome.err()).containsOnlyOnce("stale.jsa: run 'mandate prepare'");
+        assertThat(outcome.err()).containsOnlyOnce("stale.aot: run 'mandate prepare'");
     }
 
     @Test
@@ -253,7 +253,7 @@ class LaunchedCommandTest {
 
     @Test
     void theCommandOfRunGetsItsArgumentsAndTheCallersEnvironmentByteForByte() throws Exception {
-        ShellScript.Outcome outcome = run(Map.of("LANG", "xx_YY.ISO-8859-1"), """
+        ShellScript.Outcome outcome = run(Map.of("LANG", "xx_YY.ISO-8859-1", "JAVA_HOME", "/older"), """
                 FOREIGN=$(printf 'gr\\374n')
                 export FOREIGN
                 env | sort >before

@@ -17,10 +17,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnJre;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,8 +35,7 @@ class LauncherTest {
             #!/bin/sh
             for argument in "$@"; do
                 case $argument in
-                *ClassesAtExit=* | *AOTCacheOutput=* | *ClassList=*) echo classes >"${argument#*=}" ;;
-                -XX:SharedArchiveFile=*) [ "$1" != -Xshare:dump ] || echo classes >"${argument#*=}" ;;
+                -XX:AOTCacheOutput=*) echo classes >"${argument#*=}" ;;
                 esac
                 printf '<%s>\\n' "$argument"
             done
@@ -58,14 +56,30 @@ class LauncherTest {
         Files.copy(LAUNCHER, directory.resolve("dist").resolve("mandate"), StandardCopyOption.COPY_ATTRIBUTES);
         Files.writeString(lib.resolve("mandate-cli-1.jar"), "classes");
         Files.writeString(lib.resolve("other-2.jar"), "others");
-        jdk("jdk", "17.0.15");
+        Files.writeString(lib.resolveSibling("find-java.sh"), findJava());
+        jdk("jdk", "25.0.1");
         environment = Map.of("JAVA_HOME", directory.resolve("jdk").toString());
+    }
+
+    /** The search for a Java, which looks into the test's directory {@code jvm} and not into that of the machine. */
+    private String findJava() throws IOException {
+        return Files.readString(LAUNCHER.resolveSibling("find-java.sh"))
+                .replace("/usr/lib/jvm/", "'" + directory.resolve("jvm") + "'/");
+    }
+
+    private Path cloneAt(String place) throws IOException {
+        Path clone = directory.resolve(place);
+        Path scripts = Files.createDirectories(clone.resolve("cli/src/main/dist"));
+        Files.writeString(scripts.resolve("find-java.sh"), findJava());
+        Files.copy(Path.of("..", "mandate"), clone.resolve("mandate"), StandardCopyOption.COPY_ATTRIBUTES);
+        return clone;
     }
 
     private void jdk(String name, String version) throws IOException {
         Path bin = Files.createDirectories(directory.resolve(name).resolve("bin"));
         Path java = Files.writeString(bin.resolve("java"), JAVA);
         assertThat(java.toFile().setExecutable(true, false)).isTrue();
+        Files.createSymbolicLink(bin.resolve("javac"), java.getFileName());
         Files.writeString(
                 directory.resolve(name).resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"" + version + "\"\n");
     }
@@ -75,7 +89,7 @@ class LauncherTest {
     }
 
     private static void assertRefused(ShellScript.Outcome outcome, String... explanation) {
-        assertThat(outcome.err()).startsWith("mandate: ").contains(explanation);
+        assertThat(outcome.err()).startsWith("mandate: ").hasLineCount(1).contains(explanation);
         assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(outcome.out()).isEmpty();
     }
@@ -142,7 +156,6 @@ class LauncherTest {
     @ParameterizedTest
     @MethodSource("shells")
     void aPathMayHaveSpacesAndQuotesAndLettersOfEveryAlphabet(String shell) throws Exception {
-        jdk("jdk", "25.0.1");
         ShellScript.Outcome outcome = run("""
                 place="it's a \\"blank\\" \\$place *and* \\\\n Müller"
                 mkdir "$place"
@@ -168,14 +181,14 @@ class LauncherTest {
                         started.get(2))
                 .last()
                 .asString()
-                .startsWith("<-XX:SharedArchiveFile=" + lib + "classes-")
-                .endsWith(".jsa>");
+                .startsWith("<-XX:AOTCache=" + lib + "nodes-")
+                .endsWith(".aot>");
         assertThat(started).containsSequence("<-cp>", "<" + lib + "*>", "<io.mandate.cli.Main>", "<demo>");
         // Options for JVMs started by this one: the same, one per line.
         assertThat(outcome.out().substring(outcome.out().indexOf("--- prepared")))
                 .contains("<-Dmandate.sharedJvmOptions=--enable-native-access=ALL-UNNAMED\n"
                         + "--sun-misc-unsafe-memory-access=allow\n"
-                        + started.get(2).substring(1, started.get(2).length() - 1) + "\n-Xshare:auto\n");
+                        + started.get(2).substring(1, started.get(2).length() - 1) + "\n-Xlog:aot*=off\n");
     }
 
     @ParameterizedTest
@@ -302,35 +315,33 @@ class LauncherTest {
     }
 
     @Test
-    void commandsHaveTheBestArchiveOfTheirJvmAndNoneOfAnotherBuild() throws Exception {
-        jdk("new", "25.0.1");
+    void aCacheServesOnlyItsKindOfProcessItsJvmAndItsBuild() throws Exception {
+        jdk("updated", "25.0.2");
         ShellScript.Outcome outcome = run("""
-                for JAVA_HOME in "$PWD/jdk" "$PWD/new"; do
-                    dist/mandate rehearse host:1 >/dev/null
-                    dist/mandate status
-                    dist/mandate server
-                done
-                MANDATE_JAVA_OPTS=-Xshare:off dist/mandate status
+                dist/mandate rehearse host:1
+                dist/mandate get
+                dist/mandate server
+                JAVA_HOME=$PWD/updated dist/mandate put
+                MANDATE_JAVA_OPTS=-Xshare:off dist/mandate del
                 printf CLASSES >dist/lib/mandate-cli-1.jar
-                dist/mandate status
+                dist/mandate cas
                 """);
         assertThat(outcome.lines())
-                .filteredOn(line -> line.matches("<-XX:.*/commands-.*"))
+                .filteredOn(line -> line.matches("<(-XX:AOTCache=.*/commands-.*|[a-z]+)>"))
                 .map(line -> line.split("=", 2)[0])
-                .containsExactly("<-XX:SharedArchiveFile", "<-XX:AOTCache");
+                .containsExactly("<-XX:AOTCache", "<get>", "<server>", "<put>", "<del>", "<cas>");
     }
 
-    /** With the real JVM, and a copy of the distribution, which the build has prepared only for its own JVM. */
-    @Test
-    @EnabledOnJre(JRE.JAVA_17)
-    void theArchiveOfCommandsHasTheOldClassesOfPicocli() throws Exception {
-        environment = Map.of("JAVA_HOME", System.getProperty("java.home"));
-        ShellScript.Outcome outcome =
-                run("""
-                cp -R "$1"/mandate-*/mandate-*/ real
-                real/mandate prepare
-                MANDATE_JAVA_OPTS=-verbose:class real/mandate get --help
-                """, Path.of("target").toAbsolutePath().toString());
+    /** With the real JVM, and the distribution that the build has prepared. */
+    @ParameterizedTest
+    @CsvSource({"get, ''", "server, -Dcom.sun.management.jmxremote"})
+    void theJvmTakesItsClassesFromTheCache(String command, String option) throws Exception {
+        environment =
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "MANDATE_JAVA_OPTS", "-verbose:class " + option);
+        ShellScript.Outcome outcome = run(
+                "\"$1\"/mandate-*/mandate-*/mandate $2 --version",
+                Path.of("target").toAbsolutePath().toString(),
+                command);
         assertThat(outcome.lines())
                 .filteredOn(line -> line.contains(" picocli.CommandLine$Model$CommandSpec source:"))
                 .singleElement()
@@ -344,32 +355,67 @@ class LauncherTest {
         assertThat(outcome.lines()).endsWith("LC_ALL=C.UTF-8 version=1 home=2 java=3 lib=4");
     }
 
-    @Test
-    void withoutJavaHomeTheJavaOnThePathIsTaken() throws Exception {
-        jdk("jdk", "25.0.1");
+    @ParameterizedTest
+    @MethodSource("shells")
+    void theFirstJavaThatIsNewEnoughStartsOnceAndJavaHomeStays(String shell) throws Exception {
+        jdk("old", "17.0.15");
+        jdk("jvm/java-17", "17.0.15");
+        for (String name : List.of("own", "path", "jvm/java-26")) {
+            jdk(name, "26-ea");
+        }
         ShellScript.Outcome outcome = run("""
-                unset JAVA_HOME
-                mkdir first
-                ln -s ../jdk/bin/java first/java
-                PATH=$PWD/first:$PATH dist/mandate status
-                """);
+                for java in */bin/java jvm/*/bin/java; do
+                    printf '#!/bin/sh\\necho %s "${JAVA_HOME##*/}"\\n' "${java%/bin/java}" >"$java"
+                done
+                mkdir links
+                ln -s ../path/bin/java links/java
+                PATH=$PWD/links:$PATH
+                JAVA_HOME_FOR_MANDATE=$PWD/own $1 dist/mandate run
+                $1 dist/mandate run
+                JAVA_HOME=$PWD/old $1 dist/mandate run
+                JAVA_HOME=$PWD/none $1 dist/mandate run
+                JAVA_HOME=$PWD/old PATH=$PWD/old/bin:$PATH $1 dist/mandate run
+                """, shell);
         assertThat(outcome.err()).isEmpty();
-        // The launcher finds the version through the link.
-        assertThat(outcome.lines()).startsWith("<--enable-native-access=ALL-UNNAMED>");
+        assertThat(outcome.lines()).containsExactly("own jdk", "jdk jdk", "path old", "path none", "jvm/java-26 old");
     }
 
     @Test
-    void aJavaThatWillNotDoIsNamed() throws Exception {
-        jdk("old", "11.0.2");
-        assertRefused(run("JAVA_HOME=$PWD/old dist/mandate status"), "/old/bin/java is Java 11", "JDK 17");
-        assertRefused(run("JAVA_HOME=$PWD/none dist/mandate status"), "JAVA_HOME is", "/none", "unset it");
-        assertRefused(run("""
-                        unset JAVA_HOME
-                        mkdir few
-                        for tool in sh dirname; do ln -s "$(command -v $tool)" few; done
-                        PATH=$PWD/few
-                        dist/mandate status
-                        """), "no java found");
+    void aMissingJavaIsNamedInOneLine() throws Exception {
+        jdk("old", "17.0.15");
+        jdk("jvm/java-8", "1.8.0_402");
+        String needed = "Java 25 or newer is needed";
+        assertRefused(
+                run("JAVA_HOME=$PWD/old PATH=$PWD/old/bin:$PATH dist/mandate status"),
+                needed,
+                "/old/bin/java is Java 17",
+                "set JAVA_HOME_FOR_MANDATE");
+        assertRefused(run("unset JAVA_HOME\nPATH=$PWD/none dist/mandate status"), needed, "no java on the PATH");
+    }
+
+    @Test
+    void noOtherJavaReplacesTheOneThatWasNamedForMandate() throws Exception {
+        jdk("old", "1.8.0_402");
+        assertRefused(run("JAVA_HOME_FOR_MANDATE=$PWD/old dist/mandate status"), "/old/bin/java is Java 8", "unset it");
+        assertRefused(run("JAVA_HOME_FOR_MANDATE=$PWD/none dist/mandate status"), "no program", "/none/bin/java");
+    }
+
+    @Test
+    void theShimOfAVersionManagerIsAskedForItsVersion() throws Exception {
+        String start = """
+                unset JAVA_HOME
+                mkdir -p shims
+                cat >shims/java <<SHIM
+                #!/bin/sh
+                [ "\\$2" = -version ] || exec echo started
+                printf '    java.%s\\n' 'home = $PWD/jdk' 'version = $1' 'version.date = 2026-01-20' >&2
+                SHIM
+                chmod +x shims/java
+                PATH=$PWD/shims:$PATH dist/mandate status
+                """;
+        assertThat(run(start, "25.0.1").lines()).containsExactly("started");
+        assertRefused(run(start, "21.0.9"), "/shims/java is Java 21");
+        assertRefused(run(start, ""), "/shims/java does not tell its version");
     }
 
     @Test
@@ -407,8 +453,7 @@ class LauncherTest {
     @ParameterizedTest
     @ValueSource(strings = {"clone", "a clone's place"})
     void aCloneIsBuiltOnFirstUseAndAfterAChange(String place) throws Exception {
-        Path clone = Files.createDirectory(directory.resolve(place));
-        Files.copy(Path.of("..", "mandate"), clone.resolve("mandate"), StandardCopyOption.COPY_ATTRIBUTES);
+        Path clone = cloneAt(place);
         for (String module : List.of("common", "library", "server", "cli")) {
             Files.createDirectories(clone.resolve(module).resolve("src").resolve("main"));
         }
@@ -443,9 +488,25 @@ class LauncherTest {
     }
 
     @Test
+    void aCloneIsBuiltOnlyByAJdkThatIsNewEnough() throws Exception {
+        cloneAt("clone");
+        jdk("old", "17.0.15");
+        jdk("jvm/jre", "25.0.1");
+        Files.delete(directory.resolve("jvm/jre/bin/javac"));
+        String start = """
+                mkdir -p tools
+                printf '#!/bin/sh\\necho "built by $JAVA_HOME"\\nexit 7\\n' >tools/mvn
+                chmod +x tools/mvn
+                JAVA_HOME=$PWD/old PATH=$PWD/tools:$PWD/old/bin:$PATH clone/mandate status
+                """;
+        assertRefused(run(start), "a JDK of Java 25 or newer is needed", "/old/bin/java is Java 17");
+        jdk("jvm/new", "25.0.1");
+        assertThat(run(start).err()).contains("built by " + directory.resolve("jvm/new") + "\n");
+    }
+
+    @Test
     void aBuildThatFailsStartsNothing() throws Exception {
-        Path clone = Files.createDirectory(directory.resolve("clone"));
-        Files.copy(Path.of("..", "mandate"), clone.resolve("mandate"), StandardCopyOption.COPY_ATTRIBUTES);
+        cloneAt("clone");
         ShellScript.Outcome outcome = run("""
                 mkdir -p tools clone/cli/target/launcher/mandate-1/mandate-1
                 cp jdk/bin/java clone/cli/target/launcher/mandate-1/mandate-1/mandate

@@ -76,6 +76,10 @@ record DriverFetch(Installation installation, String maven) {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(project.toFile()).inheritIO();
         CallerEnvironment.restore(builder);
+        if (inClone) {
+            // The adapter is compiled, and the caller's JAVA_HOME may be too old for that.
+            builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        }
         // Even in batch mode, Debian's Maven prints codes that reset the colours, also into a file.
         builder.environment().merge("MAVEN_OPTS", "-Djansi.noreset=true", (given, added) -> given + " " + added);
         Process process;

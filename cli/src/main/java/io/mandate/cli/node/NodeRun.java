@@ -1,6 +1,6 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.environment.ClassArchive;
+import io.mandate.cli.environment.AotCache;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.exit.NodeException;
 import io.mandate.cli.logging.Logging;
@@ -28,9 +28,9 @@ final class NodeRun {
 
     /** Runs a node until it is stopped by SIGTERM or SIGINT, or removed from its cluster, and returns the exit code. */
     static int untilStopped(NodeOptions options) {
-        ClassArchive.unused()
+        AotCache.unused()
                 .ifPresent(name -> LoggerFactory.getLogger(NodeRun.class)
-                        .info("class-archive-unused file={} remedy=\"{}\"", name, ClassArchive.REMEDY));
+                        .info("class-archive-unused file={} remedy=\"{}\"", name, AotCache.REMEDY));
         CompletableFuture<Integer> end = new CompletableFuture<>();
         Node node;
         try {

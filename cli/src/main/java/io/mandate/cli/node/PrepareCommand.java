@@ -42,13 +42,13 @@ import picocli.CommandLine.Command;
 
 /**
  * {@code mandate prepare}: runs nodes and clients once, so that the JVM loads their classes. The launcher makes the JVM
- * list these classes, and then archives them. A later start maps the archive instead of reading and verifying some
- * thousand classes again.
+ * write these classes to an AOT cache. A later start maps the cache instead of reading and verifying some thousand
+ * classes again.
  */
 @Command(
         name = "prepare",
         description = {
-            "Write an archive of this installation's classes, with which it starts faster on this JVM.",
+            "Write an AOT cache of this installation's classes, with which it starts faster on this JVM.",
             "Run this once after unpacking, and again after a copy, a move or a change of the JVM. It takes some"
                     + " seconds. "
                     + "In a clone of the source code it runs by itself."
@@ -75,9 +75,9 @@ public final class PrepareCommand implements Callable<Integer> {
             for (int port : ports.subList(0, NODES)) {
                 use(port);
             }
-            rehearse(ports.get(0));
+            rehearse(ports.getFirst());
         } catch (IOException failed) {
-            throw new NodeException("cannot run the nodes whose classes are archived: " + failed.getMessage());
+            throw new NodeException("cannot run the nodes whose classes are cached: " + failed.getMessage());
         } finally {
             nodes.forEach(Node::close);
             delete(directory);
@@ -86,13 +86,13 @@ public final class PrepareCommand implements Callable<Integer> {
     }
 
     /**
-     * Runs {@code mandate rehearse} through the launcher, which writes the class archive of the client commands. The
+     * Runs {@code mandate rehearse} through the launcher, which writes the AOT cache of the client commands. The
      * caller's {@code MANDATE_*} variables are removed, because they are meant for another store.
      */
     private static void rehearse(int port) throws IOException, InterruptedException {
         String launcher = System.getProperty("mandate.launcher");
         if (launcher == null) {
-            throw new SettingException("only the launcher writes archives: run 'mandate prepare' of a distribution");
+            throw new SettingException("only the launcher writes AOT caches: run 'mandate prepare' of a distribution");
         }
         ProcessBuilder commands =
                 new ProcessBuilder("sh", launcher, "rehearse", "127.0.0.1:" + port).redirectErrorStream(true);
@@ -101,11 +101,11 @@ public final class PrepareCommand implements Callable<Integer> {
         String printed = new String(rehearsal.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (rehearsal.waitFor() != ExitCode.OK) {
             throw new NodeException(
-                    "no archive was written; everything still works, but starts more slowly: " + printed.strip());
+                    "no AOT cache was written; everything still works, but starts more slowly: " + printed.strip());
         }
     }
 
-    /** Reads flags as {@code mandate server} does, so that those classes are archived too. */
+    /** Reads flags as {@code mandate server} does, so that those classes are cached too. */
     private static NodeOptions options(Path directory, List<Integer> ports, int node) {
         String cluster = IntStream.range(0, NODES)
                 .mapToObj(member -> "n" + member + "=" + url(ports.get(NODES + member)))

@@ -63,9 +63,9 @@ class OwnJvmTest {
 
     @Test
     void anOptionOfTheLauncherMayHaveSpaces() {
-        System.setProperty(SHARED, "\n-XX:SharedArchiveFile=/my programs/classes.jsa\n-Xshare:auto");
+        System.setProperty(SHARED, "\n-XX:AOTCache=/my programs/nodes.aot\n-Xlog:aot*=off");
         assertThat(OwnJvm.command(List.of("server", "a b")))
-                .containsSequence("-XX:SharedArchiveFile=/my programs/classes.jsa", "-Xshare:auto")
+                .containsSequence("-XX:AOTCache=/my programs/nodes.aot", "-Xlog:aot*=off")
                 .endsWith("io.mandate.cli.Main", "server", "a b")
                 .doesNotContain("");
     }

@@ -8,17 +8,17 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The CDS archive or AOT cache that the launcher has given to this JVM. */
-public final class ClassArchive {
-    /** What the user should do about an archive that is not used. */
+/** The AOT cache that the launcher has given to this JVM. */
+public final class AotCache {
+    /** What the user should do about a cache that is not used. */
     public static final String REMEDY =
-            "run 'mandate prepare', as after each copy or move, unless an option such as ZGC rules the archive out";
+            "run 'mandate prepare', as after each copy or move, unless an option such as ZGC rules the cache out";
 
-    private static final Pattern OPTION = Pattern.compile("(?m)^-XX:(?:SharedArchiveFile|AOTCache)=.*/([^/\\n]+)$");
+    private static final Pattern OPTION = Pattern.compile("(?m)^-XX:AOTCache=.*/([^/\\n]+)$");
 
-    private ClassArchive() {}
+    private AotCache() {}
 
-    /** Returns the archive's name if the JVM has rejected it, as it does if the jars have other times or paths. */
+    /** Returns the cache's name if the JVM has rejected it, as it does if the jars have other times or paths. */
     public static Optional<String> unused() {
         Matcher given = OPTION.matcher(System.getProperty("mandate.sharedJvmOptions", ""));
         return given.find() ? Optional.of(given.group(1)).filter(name -> !isMapped(name)) : Optional.empty();
