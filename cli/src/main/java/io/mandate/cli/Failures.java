@@ -44,38 +44,31 @@ final class Failures {
     }
 
     private static String line(Throwable failure) {
-        if (failure instanceof SettingException
-                || failure instanceof NodeException
-                || failure instanceof FetchException
-                || failure instanceof GuardException
-                || failure instanceof StoreException) {
-            return String.valueOf(failure.getMessage());
-        }
-        if (failure instanceof OutOfMemoryError) {
-            long heapBytes = Runtime.getRuntime().maxMemory();
-            return "the heap of " + (heapBytes >> 20) + " MB is too small: try " + MemoryBudget.optionFor(heapBytes);
-        }
-        if (failure instanceof StatusRuntimeException refused) {
-            return refused.getStatus().getCode() + ": " + refused.getStatus().getDescription()
-                    + (String.valueOf(refused.getMessage()).endsWith("user name is empty")
-                            ? " (log in with --user, or --cert)"
-                            : "");
-        }
-        return "unexpected failure, which should be reported: " + failure + " (" + DEBUG + "=1 shows where)";
+        return switch (failure) {
+            case SettingException _, NodeException _, FetchException _, GuardException _, StoreException _ ->
+                String.valueOf(failure.getMessage());
+            case OutOfMemoryError _ -> {
+                long heapBytes = Runtime.getRuntime().maxMemory();
+                yield "the heap of " + (heapBytes >> 20) + " MB is too small: try " + MemoryBudget.optionFor(heapBytes);
+            }
+            case StatusRuntimeException refused ->
+                refused.getStatus().getCode() + ": " + refused.getStatus().getDescription()
+                        + (String.valueOf(refused.getMessage()).endsWith("user name is empty")
+                                ? " (log in with --user, or --cert)"
+                                : "");
+            default -> "unexpected failure, which should be reported: " + failure + " (" + DEBUG + "=1 shows where)";
+        };
     }
 
     private static int exitCode(Throwable failure) {
-        if (failure instanceof SettingException) {
-            return ExitCode.USAGE;
-        }
-        if (failure instanceof StaleTokenException) {
-            return ExitCode.STALE;
-        }
-        // A key that does not exist is an empty answer, so "not found" always refers to a lease or a member.
-        return failure instanceof StatusRuntimeException refused
-                        && refused.getStatus().getCode() == Status.Code.NOT_FOUND
-                ? ExitCode.NO
-                : ExitCode.FAILED;
+        return switch (failure) {
+            case SettingException _ -> ExitCode.USAGE;
+            case StaleTokenException _ -> ExitCode.STALE;
+            // A key that does not exist is an empty answer, so "not found" always refers to a lease or a member.
+            case StatusRuntimeException refused
+            when refused.getStatus().getCode() == Status.Code.NOT_FOUND -> ExitCode.NO;
+            default -> ExitCode.FAILED;
+        };
     }
 
     private static Throwable unwrapped(Throwable failure) {

@@ -140,7 +140,7 @@ final class Candidates implements AutoCloseable {
 
     private static Leader inLatestTerm(CandidateProcess candidate) {
         List<String> tokens = candidate.output("leads");
-        return new Leader(candidate, tokens.get(tokens.size() - 1));
+        return new Leader(candidate, tokens.getLast());
     }
 
     /** Waits until the leader has written another entry in its term. */

@@ -112,7 +112,7 @@ final class CopiedStore {
     /** Reads one page. The page size grows while the values are small, and shrinks when a response is too large. */
     private RangeResponse page(RangeRequest.Builder request, int pageKeysMax) {
         int fitting = request.getKeysOnly() ? pageKeysMax : Math.min(pageKeysMax, PAGE_BYTES / largestBytes);
-        pageKeys = Math.max(1, Math.min(2 * pageKeys, fitting));
+        pageKeys = Math.clamp(fitting, 1, 2 * pageKeys);
         while (true) {
             try {
                 RangeResponse page = range(request.setLimit(pageKeys));

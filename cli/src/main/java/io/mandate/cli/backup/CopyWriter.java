@@ -149,13 +149,13 @@ final class CopyWriter {
                 throw refused;
             }
             if (batch.size() == 1) {
-                ByteString key = keyOf(batch.get(0));
+                ByteString key = keyOf(batch.getFirst());
                 throw destination.failed(
                         refused.getStatus(),
                         "The key '"
                                 + key.substring(0, Math.min(key.size(), KEY_BYTES_SHOWN))
                                         .toStringUtf8()
-                                + "' has " + batch.get(0).getRequestPut().getSerializedSize() + " bytes with its"
+                                + "' has " + batch.getFirst().getRequestPut().getSerializedSize() + " bytes with its"
                                 + " value: start the destination with a larger --max-request-bytes, and "
                                 + CopiedStore.BEGIN_AGAIN);
             }
@@ -179,8 +179,8 @@ final class CopyWriter {
     private void send(List<RequestOp> batch) {
         List<KeyValue> previous = versionsOf(batch);
         StoreClient client = destination.client();
-        ResponseHeader header = batch.size() == 1 && batch.get(0).hasRequestPut()
-                ? client.write(KVGrpc.getPutMethod(), batch.get(0).getRequestPut())
+        ResponseHeader header = batch.size() == 1 && batch.getFirst().hasRequestPut()
+                ? client.write(KVGrpc.getPutMethod(), batch.getFirst().getRequestPut())
                         .getHeader()
                 : client.write(
                                 KVGrpc.getTxnMethod(),

@@ -62,7 +62,7 @@ final class RestoreCommand implements Callable<Integer> {
      * the operator can know.
      */
     private static final String LEAP_NOTICE = "mandate: new fencing tokens follow from this snapshot and the clock."
-            + " If tokens have leapt since it was saved (to 16 digits by a restore with release 0.0.2, or by"
+            + " If tokens have leapt since it was saved (to 16 digits by an earlier restore, or by"
             + " --bump-revision, --above-token or 'mandate copy'), restore again with --above-token N, the largest"
             + " that a guard has seen";
 
@@ -123,8 +123,8 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--above-token",
             paramLabel = "N",
             description = "The largest fencing token that any guard has seen; all new ones are larger, whatever the "
-                    + "clock shows. Needed if the snapshot is from before tokens got 16 digits, which a restore by "
-                    + "release 0.0.2 gave them.")
+                    + "clock shows. Needed if the snapshot is from before tokens got 16 digits, which an earlier "
+                    + "restore can have given them.")
     private @Nullable Long aboveToken;
 
     @Option(

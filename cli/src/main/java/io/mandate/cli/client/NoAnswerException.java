@@ -41,7 +41,7 @@ final class NoAnswerException extends Exception {
         String unreached = reasons().matches("(?is).*(tls|certif|closed|reset|alert|subject alt).*")
                 ? remedies.tls()
                 : remedies.unreachable();
-        return failures.get(failures.size() - 1)
+        return failures.getLast()
                 .status()
                 .withDescription(late + reasons() + "; " + (noneReached ? unreached : UNABLE_REMEDY))
                 .asRuntimeException();

@@ -154,7 +154,7 @@ public final class ResumingWatch {
      * @param goesOn whether more events of the last revision may follow
      */
     private void giveWhole(boolean goesOn, Predicate<Event> events) {
-        long last = incomplete.get(incomplete.size() - 1).getKv().getModRevision();
+        long last = incomplete.getLast().getKv().getModRevision();
         List<Event> whole = goesOn
                 ? incomplete.stream()
                         .filter(event -> event.getKv().getModRevision() < last)

@@ -71,7 +71,7 @@ public final class RequestRules {
      */
     void requireOwnPage(Headers headers, InetAddress local) {
         List<String> given = headers.getOrDefault("Host", List.of());
-        String host = given.size() == 1 ? given.get(0) : "";
+        String host = given.size() == 1 ? given.getFirst() : "";
         if (nameOf(host)
                 .filter(name -> hosts.contains(name) || isLiteralOf(name, local))
                 .isEmpty()) {

@@ -126,7 +126,7 @@ record JobSteps(Jobs jobs) {
                             ? "' has neither an unfinished slot nor lost pieces"
                             : "' has several slots to dismiss: add --slot with one of " + slots));
         }
-        return slots.get(0);
+        return slots.getFirst();
     }
 
     private Optional<Instant> latestUnfinished(String job) throws ExecutionException, InterruptedException {

@@ -23,7 +23,7 @@ final class RequestEstimate {
 
     static double perSecond(StoreGuarantees guarantees, int candidates, Duration ttl) {
         double ttlSeconds = ttl.toMillis() / 1e3;
-        double checks = candidates / Math.max(CHECK_SECONDS_MIN, Math.min(CHECK_SECONDS_MAX, 5 * ttlSeconds));
+        double checks = candidates / Math.clamp(5 * ttlSeconds, CHECK_SECONDS_MIN, CHECK_SECONDS_MAX);
         if (guarantees.expiry() == StoreGuarantees.Expiry.STORE) {
             return candidates * RENEWALS_PER_TTL / ttlSeconds + checks;
         }

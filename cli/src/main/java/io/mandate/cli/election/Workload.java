@@ -93,13 +93,11 @@ final class Workload {
         try {
             return answer.get();
         } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof StoreException refused) {
-                throw refused;
-            }
-            if (failed.getCause() instanceof IllegalArgumentException wrong) {
-                throw new SettingException(String.valueOf(wrong.getMessage()));
-            }
-            throw failed;
+            throw switch (failed.getCause()) {
+                case StoreException refused -> refused;
+                case IllegalArgumentException wrong -> new SettingException(String.valueOf(wrong.getMessage()));
+                case null, default -> failed;
+            };
         }
     }
 

@@ -107,7 +107,7 @@ final class WriteRaces {
     }
 
     private Seen raceAll(Kind kind) throws InterruptedException {
-        LeaseStore first = clients.get(0);
+        LeaseStore first = clients.getFirst();
         long version = 0;
         int races = 0;
         int won = 0;

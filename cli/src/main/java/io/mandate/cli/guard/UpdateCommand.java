@@ -57,7 +57,7 @@ final class UpdateCommand implements Callable<Integer> {
             int exitCode = filter.waitFor();
             if (exitCode != 0) {
                 throw GuardException.nothingWritten(
-                        file.path().toString(), command.get(0) + " ended with exit code " + exitCode, null);
+                        file.path().toString(), command.getFirst() + " ended with exit code " + exitCode, null);
             }
             return output;
         } finally {

@@ -116,7 +116,7 @@ public final class CasCommand implements Callable<Integer> {
                     answer.getSucceeded() ? "swapped, revision " + revision : "not swapped: the key does not exist");
         } else {
             store.output.print(
-                    result.with("present", KeyRows.fields(present.get(0))),
+                    result.with("present", KeyRows.fields(present.getFirst())),
                     "not swapped: the key is",
                     String.join("\n", KeyRows.table(present)));
         }

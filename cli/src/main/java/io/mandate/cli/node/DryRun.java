@@ -55,7 +55,7 @@ final class DryRun {
         unreadable.forEach(fault -> report.misfit(sources.withOrigins(fault)));
         List<URI> peerUrls = urls(flags.listenPeerUrls);
         Optional<InitialCluster> cluster =
-                ifRight(() -> flags.member.toCluster(peerUrls.size() == 1 ? peerUrls.get(0) : null));
+                ifRight(() -> flags.member.toCluster(peerUrls.size() == 1 ? peerUrls.getFirst() : null));
         checkCertificates(flags, cluster.orElse(null), unreadable, report);
 
         Places places = new Places(report);

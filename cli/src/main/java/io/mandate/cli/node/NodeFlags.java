@@ -358,7 +358,7 @@ final class NodeFlags {
         List<URI> given = FlagUrls.toListenOn(flag, listenPeerUrls);
         List<URI> urls = FlagUrls.forPeers(flag, given);
         if (given.size() == 1) {
-            return urls.get(0);
+            return urls.getFirst();
         }
         URI advertised = requireNonNull(member.toCluster(null).peerUrls().get(member.name));
         boolean isAdvertised = member.initialCluster != null || member.initialAdvertisePeerUrls != null;

@@ -52,7 +52,7 @@ final class PeerUrls {
         left = narrowed(left, url -> FlagUrls.isLocal(url) == FlagUrls.isLocal(advertised));
         left = narrowed(left, url -> haveSameSchemeAndPort(url, advertised));
         if (left.size() == 1) {
-            return left.get(0);
+            return left.getFirst();
         }
         List<URI> covering =
                 left.stream().filter(url -> covers(url, advertised)).toList();

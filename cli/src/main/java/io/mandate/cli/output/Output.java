@@ -64,7 +64,7 @@ public final class Output {
     /** Prints results that all have the same fields, none of them nested. The table uses their names as headings. */
     public void print(List<Fields> results) {
         if (!results.isEmpty()) {
-            List<String> headings = results.get(0).names().stream()
+            List<String> headings = results.getFirst().names().stream()
                     .map(name -> name.toUpperCase(Locale.ROOT))
                     .toList();
             print(

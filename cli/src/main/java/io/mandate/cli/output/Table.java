@@ -10,7 +10,7 @@ public final class Table {
     /** The lines for standard output, where the headings may be bold. */
     public static List<String> lines(List<String> headings, List<List<String>> rows) {
         List<String> lines = new ArrayList<>(plain(headings, rows));
-        lines.set(0, Terminal.OUTPUT.paint(Terminal.Style.BOLD, lines.get(0)));
+        lines.set(0, Terminal.OUTPUT.paint(Terminal.Style.BOLD, lines.getFirst()));
         return lines;
     }
 

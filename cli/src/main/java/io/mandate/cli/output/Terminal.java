@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * Standard output and standard error, and whether each is a terminal. The launcher finds that out, because
- * {@code System.console()} knows nothing of standard error, and newer JVMs return a console even in a pipe.
+ * {@code System.console()} knows nothing of standard error, and also requires standard input to be one.
  */
 public enum Terminal {
     OUTPUT("mandate.terminal.output"),
@@ -54,7 +54,7 @@ public enum Terminal {
     }
 
     /** Asks for a password without echoing it; empty if there is no terminal or its input has ended. */
-    @SuppressWarnings("SystemConsoleNull") // it is null without a terminal on JDK 17
+    @SuppressWarnings("SystemConsoleNull") // it is null without a terminal
     public static Optional<String> askPassword(String question) {
         Console console = System.console();
         return Optional.ofNullable(console == null ? null : console.readPassword("%s: ", question))

@@ -14,13 +14,9 @@ import java.util.concurrent.TimeUnit;
  * @param shell runs the {@link Watchdog}, which needs {@code /proc}
  * @param setsid starts a command in a new session
  * @param setpriv makes the kernel signal a process when its parent's thread has ended
- * @param env unblocks SIGQUIT, which a JVM before Java 20 leaves blocked in its children
  */
-record LinuxTools(Optional<Path> shell, Optional<Path> setsid, Optional<Path> setpriv, Optional<Path> env) {
-    private static final LinuxTools NONE =
-            new LinuxTools(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
-    private static final String UNBLOCK_QUIT = "--default-signal=QUIT";
-    private static final int JAVA_THAT_UNBLOCKS_QUIT = 20;
+record LinuxTools(Optional<Path> shell, Optional<Path> setsid, Optional<Path> setpriv) {
+    private static final LinuxTools NONE = new LinuxTools(Optional.empty(), Optional.empty(), Optional.empty());
     private static final long ANSWER_SECONDS_MAX = 5;
 
     static boolean isLinux() {
@@ -34,11 +30,7 @@ record LinuxTools(Optional<Path> shell, Optional<Path> setsid, Optional<Path> se
                         find("sh", searchPath)
                                 .filter(shell -> LinuxProcesses.ofHost().isOwn()),
                         find("setsid", searchPath),
-                        find("setpriv", searchPath).filter(setpriv -> accepts(setpriv, "--pdeathsig", "KILL")),
-                        // Not from the search path, where installers put scripts of that name.
-                        find("env", "/usr/bin")
-                                .filter(env -> Runtime.version().feature() < JAVA_THAT_UNBLOCKS_QUIT
-                                        && accepts(env, UNBLOCK_QUIT)))
+                        find("setpriv", searchPath).filter(LinuxTools::hasParentDeathSignal))
                 : NONE;
     }
 
@@ -50,11 +42,9 @@ record LinuxTools(Optional<Path> shell, Optional<Path> setsid, Optional<Path> se
                 .findFirst();
     }
 
-    /** Whether a program that starts another one knows an option. BusyBox and older versions lack those used here. */
-    private static boolean accepts(Path starter, String... option) {
-        List<String> words = new ArrayList<>(List.of(starter.toString()));
-        words.addAll(List.of(option));
-        words.addAll(List.of("--", starter.toString(), "--help"));
+    /** BusyBox's setpriv lacks the option, as does that of util-linux before 2.33. */
+    private static boolean hasParentDeathSignal(Path setpriv) {
+        List<String> words = List.of(setpriv.toString(), "--pdeathsig", "KILL", "--", setpriv.toString(), "--help");
         try {
             Process tried = new ProcessBuilder(words)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -79,8 +69,6 @@ record LinuxTools(Optional<Path> shell, Optional<Path> setsid, Optional<Path> se
      */
     List<String> start(List<String> command, String signalAtParentsEnd, boolean inSession) {
         List<String> words = new ArrayList<>();
-        // Only before setpriv, because env would take a command whose name has an equals sign for a variable.
-        env.filter(path -> setpriv.isPresent()).ifPresent(path -> words.addAll(List.of(path.toString(), UNBLOCK_QUIT)));
         setpriv.ifPresent(path -> words.addAll(List.of(path.toString(), "--pdeathsig", signalAtParentsEnd, "--")));
         if (inSession) {
             setsid.ifPresent(path -> words.addAll(List.of(path.toString(), "--")));

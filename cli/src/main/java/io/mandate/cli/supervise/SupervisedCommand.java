@@ -154,7 +154,7 @@ public final class SupervisedCommand {
         long startNanos = System.nanoTime();
         while (true) {
             processes.follow();
-            long pollNanos = Math.min(POLL_NANOS_MAX, Math.max(POLL_NANOS_MIN, (System.nanoTime() - startNanos) / 10));
+            long pollNanos = Math.clamp((System.nanoTime() - startNanos) / 10, POLL_NANOS_MIN, POLL_NANOS_MAX);
             long untilStopNanos = term.remaining().toNanos() - stopNanos;
             End signal = signals.poll(Math.min(pollNanos, untilStopNanos), TimeUnit.NANOSECONDS);
             if (signal != null) {

@@ -29,7 +29,7 @@ final class Watchdog implements AutoCloseable {
     private volatile boolean mayExit;
 
     private Watchdog(List<Process> pipeline) {
-        this.process = pipeline.get(0);
+        this.process = pipeline.getFirst();
         this.releaser = pipeline.stream().skip(1).findFirst();
         this.orders = process.getOutputStream();
         process.onExit().thenRun(this::exited);
@@ -67,7 +67,7 @@ final class Watchdog implements AutoCloseable {
             builder.environment().putAll(wanted.environment());
             pipeline.add(builder.redirectError(ProcessBuilder.Redirect.DISCARD));
         });
-        pipeline.get(pipeline.size() - 1).redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        pipeline.getLast().redirectOutput(ProcessBuilder.Redirect.DISCARD);
         try {
             return Optional.of(new Watchdog(ProcessBuilder.startPipeline(pipeline)));
         } catch (IOException unusable) {

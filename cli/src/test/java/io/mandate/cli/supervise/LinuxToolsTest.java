@@ -42,13 +42,11 @@ class LinuxToolsTest {
     void theToolsComeFirstAndTheCommandsWordsStay() throws Exception {
         program("setpriv", "exit 0");
         program("setsid", "exit 0");
-        program("env", "exit 0");
         LinuxTools tools = LinuxTools.on(bin.toString());
         assertThat(tools.setpriv()).isEqualTo(Optional.of(bin.resolve("setpriv")));
         assertThat(tools.start(COMMAND, "TERM", true))
-                .containsSequence(bin.resolve("setpriv").toString(), "--pdeathsig", "TERM", "--")
+                .startsWith(bin.resolve("setpriv").toString(), "--pdeathsig", "TERM", "--")
                 .contains(bin.resolve("setsid").toString())
-                .doesNotContain(bin.resolve("env").toString())
                 .endsWith(COMMAND.toArray(String[]::new));
         assertThat(tools.start(COMMAND, "KILL", false))
                 .doesNotContain(bin.resolve("setsid").toString());
