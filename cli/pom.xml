@@ -207,6 +207,7 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- The unpacked distribution. deploy/pom.xml adds the manual pages, and makes the archives. -->
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
@@ -219,7 +220,6 @@
               <finalName>mandate-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
               <descriptors>
                 <descriptor>src/main/assembly/distribution.xml</descriptor>
               </descriptors>
@@ -245,39 +245,10 @@
                   <includes>
                     <include>mandate-*/**</include>
                     <include>mandate-*.tar.gz</include>
-                    <include>share/**</include>
+                    <include>mandate-*.zip</include>
                   </includes>
                 </fileset>
               </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- Man pages and completion for shells, in target/share. After the plugin that cleans it. picocli's own
-          generators would need an AsciiDoc tool, and complete only for bash. -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>${exec.plugin.version}</version>
-        <executions>
-          <execution>
-            <id>manual</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>io.mandate.cli.Main</argument>
-                <argument>manual</argument>
-                <argument>${project.build.directory}/share</argument>
-                <argument>${project.version}</argument>
-                <argument>${project.build.outputTimestamp}</argument>
-              </arguments>
             </configuration>
           </execution>
         </executions>
@@ -326,33 +297,17 @@
         </plugins>
       </build>
     </profile>
-    <!-- ./mandate needs the directory of the distribution, and no archive, SBOM or manual. -->
+    <!-- ./mandate needs no SBOM. -->
     <profile>
       <id>launcher</id>
       <build>
         <plugins>
-          <plugin>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <configuration>
-              <formats>dir</formats>
-            </configuration>
-          </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
             <executions>
               <execution>
                 <id>sbom</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>manual</id>
                 <phase>none</phase>
               </execution>
             </executions>

@@ -1,4 +1,5 @@
-# After 'mvn package':  docker build -f deploy/Dockerfile -t mandate cli/target
+# After 'mvn -DskipTests -pl deploy -am package':
+#   docker build -f deploy/Dockerfile -t mandate cli/target
 
 # Any image with a shell and Java 25 or newer. Name it by its digest to get the same one each time.
 ARG BASE=docker.io/library/eclipse-temurin:25-jre

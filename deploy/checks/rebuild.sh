@@ -4,7 +4,7 @@
 needs git mvn:maven
 
 build() { # options of Maven
-    TZ=Asia/Kathmandu quietly mvn -B -f "$copy" -Dmaven.test.skip -pl deploy -am package "$@"
+    TZ=Asia/Kathmandu quietly mvn -B -f "$copy" -Dmaven.test.skip -Ppackages -pl deploy -am package "$@"
 }
 
 umask 002

@@ -4,12 +4,9 @@
   <id>distribution</id>
   <formats>
     <format>dir</format>
-    <format>zip</format>
-    <format>tar.gz</format>
   </formats>
   <includeBaseDirectory>true</includeBaseDirectory>
   <baseDirectory>mandate-${project.version}</baseDirectory>
-  <!-- All modes are given, so that the archives do not depend on the builder's umask. -->
   <dependencySets>
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
@@ -25,7 +22,6 @@
       <directoryMode>0755</directoryMode>
       <includes>
         <include>sbom.cdx.json</include>
-        <include>share/**</include>
       </includes>
     </fileSet>
   </fileSets>

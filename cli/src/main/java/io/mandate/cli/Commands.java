@@ -29,8 +29,6 @@ import io.mandate.cli.kv.GetCommand;
 import io.mandate.cli.kv.LeaseCommand;
 import io.mandate.cli.kv.PutCommand;
 import io.mandate.cli.kv.WatchCommand;
-import io.mandate.cli.manual.CompletionCommand;
-import io.mandate.cli.manual.ManualCommand;
 import io.mandate.cli.node.DevCommand;
 import io.mandate.cli.node.PrepareCommand;
 import io.mandate.cli.node.ServerCommand;
@@ -81,7 +79,6 @@ final class Commands {
             "snapshot",
             "copy",
             "completion",
-            "manual",
             "help",
             "rehearse");
 
@@ -89,12 +86,11 @@ final class Commands {
 
     /**
      * Adds the subcommand that the arguments name. Adds all subcommands if the arguments name none, or name
-     * {@code help}, {@code manual} or {@code completion}, which describe the others. {@code --version} alone needs
-     * none.
+     * {@code help} or {@code completion}, which describe the others. {@code --version} alone needs none.
      */
     static void addTo(CommandLine root, String... arguments) {
         String first = arguments.length > 0 ? arguments[0] : "";
-        if (NAMES.contains(first) && !List.of("completion", "manual", "help").contains(first)) {
+        if (NAMES.contains(first) && !List.of("completion", "help").contains(first)) {
             root.addSubcommand(command(first, arguments.length > 1 ? arguments[1] : ""));
         } else if (arguments.length != 1 || !first.equals("--version")) {
             NAMES.forEach(name -> root.addSubcommand(command(name, "")));
@@ -154,7 +150,6 @@ final class Commands {
             case "snapshot" -> SnapshotCommand.class;
             case "copy" -> CopyCommand.class;
             case "completion" -> CompletionCommand.class;
-            case "manual" -> ManualCommand.class;
             case "help" -> HelpCommand.class;
             case "rehearse" -> RehearseCommand.class;
             default -> throw new AssertionError(name);

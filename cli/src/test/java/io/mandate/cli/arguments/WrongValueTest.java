@@ -55,7 +55,7 @@ class WrongValueTest {
 
     @Test
     void nothingFarOrHiddenIsSuggestedAndNoValueIsRepeated() {
-        assertThat(refusal("frobnicate") + refusal("manaul")).doesNotContain("did you mean");
+        assertThat(refusal("frobnicate") + refusal("reherase")).doesNotContain("did you mean");
         assertThat(refusal("get k --pasword=secret")).doesNotContain("secret");
     }
 

@@ -1,0 +1,60 @@
+package io.mandate.cli;
+
+import io.mandate.cli.exit.SettingException;
+import java.io.PrintWriter;
+import java.util.List;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code mandate completion}. picocli writes one script, which serves both shells. */
+@Command(
+        name = "completion",
+        description = "Print the script with which a shell completes commands and options.",
+        footer = {
+            "",
+            "For instance:",
+            "  eval \"$(mandate completion bash)\"   in .bashrc",
+            "  source <(mandate completion zsh)    in .zshrc, after compinit"
+        },
+        mixinStandardHelpOptions = true)
+final class CompletionCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "bash|zsh", description = "The shell.")
+    private String shell;
+
+    @Override
+    public void run() {
+        if (!List.of("bash", "zsh").contains(shell)) {
+            throw new SettingException("there is no completion for '" + shell + "', only for bash and zsh; in fish,"
+                    + " fish_update_completions reads the options from the manual pages");
+        }
+        CommandLine root = spec.root().commandLine();
+        offerChoices(root);
+        PrintWriter out = spec.commandLine().getOut();
+        out.print(AutoComplete.bash(root.getCommandName(), root));
+        out.flush();
+    }
+
+    /** Makes the choices in an option's label, as in {@code new|existing}, its candidates for completion. */
+    private static void offerChoices(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
+        for (OptionSpec option : List.copyOf(spec.options())) {
+            String label = option.paramLabel();
+            // A label in capitals, such as N|AGE, lists placeholders.
+            if (label.contains("|") && !label.matches("[A-Z|]+")) {
+                spec.remove(option);
+                spec.addOption(option.toBuilder()
+                        .completionCandidates(List.of(label.split("\\|")))
+                        .build());
+            }
+        }
+        command.getSubcommands().values().forEach(CompletionCommand::offerChoices);
+    }
+}
