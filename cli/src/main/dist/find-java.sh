@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2034 # the launchers use the variables
+# shellcheck shell=sh disable=SC2034,SC2154 # it shares its variables with the launchers
 # Finds a Java that is new enough. The launchers of a distribution and of a clone read this file, after they have
 # defined mandate_fail and mandate_resolve. It changes no variable of the caller: JAVA_HOME may be meant for the
 # command of 'mandate run'.

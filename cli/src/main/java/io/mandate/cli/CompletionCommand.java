@@ -2,6 +2,7 @@ package io.mandate.cli;
 
 import io.mandate.cli.exit.SettingException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -36,25 +37,29 @@ final class CompletionCommand implements Runnable {
                     + " fish_update_completions reads the options from the manual pages");
         }
         CommandLine root = spec.root().commandLine();
-        offerChoices(root);
+        offerValues(root);
         PrintWriter out = spec.commandLine().getOut();
         out.print(AutoComplete.bash(root.getCommandName(), root));
         out.flush();
     }
 
-    /** Makes the choices in an option's label, as in {@code new|existing}, its candidates for completion. */
-    private static void offerChoices(CommandLine command) {
+    /** Tells picocli what the labels of options tell a reader: choices, as in {@code new|existing}, or a file. */
+    private static void offerValues(CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
         for (OptionSpec option : List.copyOf(spec.options())) {
             String label = option.paramLabel();
+            OptionSpec.Builder offered =
+                    OptionSpec.builder(option.names()).paramLabel(label).hidden(option.hidden());
             // A label in capitals, such as N|AGE, lists placeholders.
             if (label.contains("|") && !label.matches("[A-Z|]+")) {
-                spec.remove(option);
-                spec.addOption(option.toBuilder()
-                        .completionCandidates(List.of(label.split("\\|")))
-                        .build());
+                offered.type(String.class).completionCandidates(List.of(label.split("\\|", -1)));
+            } else if (label.equals("FILE") || label.equals("DIR")) {
+                offered.type(Path.class);
+            } else {
+                continue;
             }
+            spec.remove(option).addOption(offered.build());
         }
-        command.getSubcommands().values().forEach(CompletionCommand::offerChoices);
+        command.getSubcommands().values().forEach(CompletionCommand::offerValues);
     }
 }

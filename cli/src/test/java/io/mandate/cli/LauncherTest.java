@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -334,16 +333,16 @@ class LauncherTest {
 
     /** With the real JVM, and the distribution that the build has prepared. */
     @ParameterizedTest
-    @CsvSource({"get, ''", "server, -Dcom.sun.management.jmxremote"})
-    void theJvmTakesItsClassesFromTheCache(String command, String option) throws Exception {
+    @ValueSource(strings = {"get", "server"})
+    void theJvmTakesItsClassesFromTheCache(String command) throws Exception {
         environment =
-                Map.of("JAVA_HOME", System.getProperty("java.home"), "MANDATE_JAVA_OPTS", "-verbose:class " + option);
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "MANDATE_JAVA_OPTS", "-verbose:class");
         ShellScript.Outcome outcome = run(
                 "\"$1\"/mandate-*/mandate-*/mandate $2 --version",
                 Path.of("target").toAbsolutePath().toString(),
                 command);
         assertThat(outcome.lines())
-                .filteredOn(line -> line.contains(" picocli.CommandLine$Model$CommandSpec source:"))
+                .filteredOn(line -> line.contains(" io.mandate.cli.Main source:"))
                 .singleElement()
                 .asString()
                 .contains("shared objects file");

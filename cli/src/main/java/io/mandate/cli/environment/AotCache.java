@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public final class AotCache {
     /** What the user should do about a cache that is not used. */
     public static final String REMEDY =
-            "run 'mandate prepare', as after each copy or move, unless an option such as ZGC rules the cache out";
+            "run 'mandate prepare', as after each copy or move, unless ZGC, JMX or an agent rules the cache out";
 
     private static final Pattern OPTION = Pattern.compile("(?m)^-XX:AOTCache=.*/([^/\\n]+)$");
 
