@@ -1,6 +1,5 @@
 package io.mandate.cli;
 
-import io.mandate.cli.arguments.Spelling;
 import io.mandate.cli.exit.SettingException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +28,8 @@ final class HelpCommand implements Runnable {
         for (String word : words) {
             CommandLine below = command.getSubcommands().get(word);
             if (below == null) {
-                List<String> known = command.getSubcommands().values().stream()
-                        .filter(other -> !other.getCommandSpec().usageMessage().hidden())
-                        .map(CommandLine::getCommandName)
-                        .toList();
                 throw new SettingException("'" + command.getCommandSpec().qualifiedName() + "' has no command '" + word
-                        + "'" + Spelling.hint(word, known));
+                        + "'" + WrongUsage.hint(command, word));
             }
             command = below;
         }
