@@ -89,20 +89,26 @@ final class Receiver {
 
     /** Refuses a request of an earlier term, so that its sender learns of the present one (§3.3). */
     private void receiveLate(Message message) {
-        if (message instanceof VoteRequest request) {
-            boolean preVote = request.purpose() == Purpose.PRE_VOTE;
-            core.send(new VoteResponse(self, request.from(), core.term(), preVote, false));
-        } else if (message instanceof AppendRequest request) {
-            long round = ReadRounds.confirmedBy(request);
-            core.send(new AppendRejection(
-                    self, request.from(), core.term(), request.previous().index(), log.last(), round));
-        } else if (message instanceof SnapshotReceived received && !(core.role() instanceof Leader)) {
-            // A snapshot has only committed entries, which are valid in every term, so it is installed anyway. The
-            // leader's next probe finds them.
-            install(received.from(), received.snapshot());
-            if (core.role() instanceof Candidate) {
-                core.follow(core.term(), HardState.NOBODY);
+        switch (message) {
+            case VoteRequest request -> {
+                boolean preVote = request.purpose() == Purpose.PRE_VOTE;
+                core.send(new VoteResponse(self, request.from(), core.term(), preVote, false));
             }
+            case AppendRequest request -> {
+                long round = ReadRounds.confirmedBy(request);
+                core.send(new AppendRejection(
+                        self, request.from(), core.term(), request.previous().index(), log.last(), round));
+            }
+            case SnapshotReceived received
+            when !(core.role() instanceof Leader) -> {
+                // A snapshot has only committed entries, which are valid in every term, so it is installed anyway. The
+                // leader's next probe finds them.
+                install(received.from(), received.snapshot());
+                if (core.role() instanceof Candidate) {
+                    core.follow(core.term(), HardState.NOBODY);
+                }
+            }
+            default -> {}
         }
     }
 

@@ -185,17 +185,21 @@ final class Amnesia {
 
     private void sent(Forgetful sender, int group, Message message) {
         long lostTerm = sender.lost.get(group).term();
-        if (message instanceof VoteResponse response && response.granted() && !response.preVote()) {
-            Vote vote = new Vote(new Candidacy(group, response.term(), response.to()), response.from());
-            if (asked.contains(vote)) {
-                given.add(vote);
+        switch (message) {
+            case VoteResponse response
+            when response.granted() && !response.preVote() -> {
+                Vote vote = new Vote(new Candidacy(group, response.term(), response.to()), response.from());
+                if (asked.contains(vote)) {
+                    given.add(vote);
+                }
             }
-        } else if (message instanceof VoteRequest request) {
-            if (sender.isUnaware(group) && sender.wouldHaveRefused(group, request)) {
+            case VoteRequest request
+            when sender.isUnaware(group) && sender.wouldHaveRefused(group, request) ->
                 given.add(new Vote(new Candidacy(group, request.term(), request.from()), request.from()));
-            }
-        } else if (message instanceof AppendResponse && message.term() < lostTerm && sender.isUnaware(group)) {
-            relapses.add(new Relapse(group, message.term(), lostTerm));
+            case AppendResponse _
+            when message.term() < lostTerm && sender.isUnaware(group) ->
+                relapses.add(new Relapse(group, message.term(), lostTerm));
+            default -> {}
         }
     }
 

@@ -161,32 +161,34 @@ final class SessionSimulation {
     }
 
     private void carryOut(SessionEffect effect, Moment now) {
-        if (effect instanceof SessionEffect.Grant grant) {
+        switch (effect) {
             // The holder may be stopped between deciding and sending.
-            send(() -> grantAtStore(grant.attempt()));
-        } else if (effect instanceof SessionEffect.Renew renew) {
-            send(() -> renewAtStore(renew.attempt(), renew.leaseId()));
-        } else if (effect instanceof SessionEffect.Revoke revoke && counting == Counting.FROM_THE_REQUEST) {
-            send(() -> expiryByLease.remove(revoke.leaseId()));
-        } else if (effect instanceof SessionEffect.Began began) {
-            heldLease = expiryByLease.containsKey(began.leaseId()) ? began.leaseId() : 0;
-            deadline = counted(began.deadline(), now);
-        } else if (effect instanceof SessionEffect.Extended extended) {
-            deadline = counted(extended.deadline(), now);
-        } else if (effect instanceof SessionEffect.Ended ended) {
-            ends++;
-            if (counting == Counting.FROM_THE_REQUEST || ended.why() == TermEnd.REVOKED) {
-                heldLease = 0;
-                deadline = null;
+            case SessionEffect.Grant grant -> send(() -> grantAtStore(grant.attempt()));
+            case SessionEffect.Renew(long attempt, long leaseId) -> send(() -> renewAtStore(attempt, leaseId));
+            case SessionEffect.Revoke(long leaseId)
+            when counting == Counting.FROM_THE_REQUEST -> send(() -> expiryByLease.remove(leaseId));
+            case SessionEffect.Began began -> {
+                heldLease = expiryByLease.containsKey(began.leaseId()) ? began.leaseId() : 0;
+                deadline = counted(began.deadline(), now);
             }
-        } else if (effect instanceof SessionEffect.WakeAt wakeAt) {
-            long number = ++wakeUps;
-            long delayNanos = Math.max(0, (long) (wakeAt.when().nanosSince(now) / rate)) + millis(5);
-            at(delayNanos, () -> {
-                if (number == wakeUps) {
-                    send(new SessionEvent.Tick());
+            case SessionEffect.Extended extended -> deadline = counted(extended.deadline(), now);
+            case SessionEffect.Ended ended -> {
+                ends++;
+                if (counting == Counting.FROM_THE_REQUEST || ended.why() == TermEnd.REVOKED) {
+                    heldLease = 0;
+                    deadline = null;
                 }
-            });
+            }
+            case SessionEffect.WakeAt(Moment when) -> {
+                long number = ++wakeUps;
+                long delayNanos = Math.max(0, (long) (when.nanosSince(now) / rate)) + millis(5);
+                at(delayNanos, () -> {
+                    if (number == wakeUps) {
+                        send(new SessionEvent.Tick());
+                    }
+                });
+            }
+            case SessionEffect.Revoke _, SessionEffect.Endangered _ -> {}
         }
     }
 

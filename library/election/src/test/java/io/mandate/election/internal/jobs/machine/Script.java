@@ -147,43 +147,39 @@ final class Script {
     }
 
     private void execute(JobsEffect effect) {
-        if (effect instanceof JobsEffect.Read read) {
-            asked(read.job(), read.attempt(), () -> answer(read.job(), read.attempt(), read.key()));
-        } else if (effect instanceof JobsEffect.Write write) {
-            asked(write.job(), write.attempt(), () -> {
-                Entry present = store.get(write.key());
-                if (write.version() == (present == null ? 0 : present.version())) {
-                    put(write.key(), write.value());
-                }
-                return answer(write.job(), write.attempt(), write.key());
-            });
-        } else if (effect instanceof JobsEffect.FindLeader find) {
-            asked(find.job(), find.attempt(), () -> new JobsEvent.LeaderFound(find.job(), find.attempt(), leader));
-        } else if (effect instanceof JobsEffect.Plan plan) {
-            JobRecord planned = plan.record()
-                    .with(plan.record()
-                            .progress()
-                            .withNext(Optional.of(schedule.next(now.wallTime(), now.wallTime()))));
-            asked(
-                    plan.job(),
-                    plan.attempt(),
-                    () -> new JobsEvent.Planned(plan.job(), plan.attempt(), Optional.of(JobStep.Note.of(planned))));
-        } else if (effect instanceof JobsEffect.WakeAt wake) {
-            wakeAt = wake.when();
-        } else if (effect instanceof JobsEffect.Show show) {
-            health.put(show.job(), show.health());
-        } else if (effect instanceof JobsEffect.Report report) {
-            report.line().accept((JobLog) Proxy.newProxyInstance(
-                    JobLog.class.getClassLoader(),
-                    new Class<?>[] {JobLog.class},
-                    (self, line, arguments) -> effects.add(line.getName())));
-            effects.removeAll(List.of("found", "storeAnswered"));
-        } else {
-            effects.add(effect.getClass().getSimpleName());
+        switch (effect) {
+            case JobsEffect.Read(String job, long attempt, String key) ->
+                asked(job, attempt, () -> answer(job, attempt, key));
+            case JobsEffect.Write write -> asked(write.job(), write.attempt(), () -> written(write));
+            case JobsEffect.FindLeader find ->
+                asked(find.job(), find.attempt(), () -> new JobsEvent.LeaderFound(find.job(), find.attempt(), leader));
+            case JobsEffect.Plan(String job, long attempt, JobRecord record) -> {
+                JobRecord planned = record.with(
+                        record.progress().withNext(Optional.of(schedule.next(now.wallTime(), now.wallTime()))));
+                asked(job, attempt, () -> new JobsEvent.Planned(job, attempt, Optional.of(JobStep.Note.of(planned))));
+            }
+            case JobsEffect.WakeAt(Moment when) -> wakeAt = when;
+            case JobsEffect.Show show -> health.put(show.job(), show.health());
+            case JobsEffect.Report report -> {
+                report.line().accept((JobLog) Proxy.newProxyInstance(
+                        JobLog.class.getClassLoader(),
+                        new Class<?>[] {JobLog.class},
+                        (self, line, arguments) -> effects.add(line.getName())));
+                effects.removeAll(List.of("found", "storeAnswered"));
+            }
+            default -> effects.add(effect.getClass().getSimpleName());
         }
         if (effect instanceof JobsEffect.StartWork start) {
             runs.put(start.job(), start.run());
         }
+    }
+
+    private JobsEvent written(JobsEffect.Write write) {
+        Entry present = store.get(write.key());
+        if (write.version() == (present == null ? 0 : present.version())) {
+            put(write.key(), write.value());
+        }
+        return answer(write.job(), write.attempt(), write.key());
     }
 
     private void asked(String job, long attempt, Supplier<JobsEvent> answer) {
