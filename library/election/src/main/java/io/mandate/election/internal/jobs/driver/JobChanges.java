@@ -97,7 +97,7 @@ final class JobChanges {
 
         private void poll() {
             if (!closed) {
-                read().whenComplete((unused, failure) -> loop.execute(() -> loop.schedule(POLL_NANOS, this::poll)));
+                read().whenComplete((_, failure) -> loop.execute(() -> loop.schedule(POLL_NANOS, this::poll)));
             }
         }
 

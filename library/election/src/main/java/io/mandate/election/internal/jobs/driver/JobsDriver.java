@@ -110,7 +110,7 @@ final class JobsDriver {
             schedule.reports.held(schedule.health().waitsFor());
         }
         if (!isReady && settings.enabled()) {
-            settings.ready().whenComplete((unused, failure) -> scheduler.execute(() -> ready(schedule, failure)));
+            settings.ready().whenComplete((_, failure) -> scheduler.execute(() -> ready(schedule, failure)));
         }
         followChanges();
     }

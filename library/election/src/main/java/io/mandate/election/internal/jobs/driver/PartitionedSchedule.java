@@ -71,7 +71,7 @@ final class PartitionedSchedule implements StartedSchedule {
     void start() {
         if (settings.enabled()) {
             election.keepJvmAliveUntil(closed);
-            settings.ready().whenComplete((unused, failure) -> loop.execute(() -> ready(failure)));
+            settings.ready().whenComplete((_, failure) -> loop.execute(() -> ready(failure)));
         }
     }
 
