@@ -28,6 +28,7 @@ module io.mandate.election {
     exports io.mandate.election.store;
     exports io.mandate.election.store.records;
     exports io.mandate.text to
+            io.mandate.store.aws,
             io.mandate.store.azure,
             io.mandate.store.etcd,
             io.mandate.store.jdbc,

@@ -3,6 +3,7 @@ package io.mandate.election.spi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -41,6 +42,7 @@ class SecretFileTest {
         Logger logger = (Logger) LoggerFactory.getLogger(SecretFile.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
+        logger.setLevel(Level.WARN);
         logger.addAppender(log);
         try {
             Files.writeString(file, "second", StandardCharsets.UTF_16);
@@ -49,6 +51,7 @@ class SecretFileTest {
             assertThat(secret.lines()).containsExactly("first");
         } finally {
             logger.detachAppender(log);
+            logger.setLevel(null);
         }
         assertThat(log.list)
                 .map(ILoggingEvent::getFormattedMessage)

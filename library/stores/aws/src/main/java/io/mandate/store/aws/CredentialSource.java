@@ -1,9 +1,7 @@
 package io.mandate.store.aws;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
@@ -15,7 +13,6 @@ import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsPr
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.profiles.Profile;
-import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.utils.SystemSetting;
@@ -29,16 +26,6 @@ import software.amazon.awssdk.utils.SystemSetting;
  * @param remedy the advice to give if the source supplies no credentials
  */
 record CredentialSource(String name, String remedy, Supplier<AwsCredentialsProvider> newProvider) {
-    /** The profile properties that define an identity. Other profiles have only settings, such as a region. */
-    private static final Set<String> OF_AN_IDENTITY = Set.of(
-            ProfileProperty.AWS_ACCESS_KEY_ID,
-            ProfileProperty.CREDENTIAL_PROCESS,
-            ProfileProperty.LOGIN_SESSION,
-            ProfileProperty.ROLE_ARN,
-            ProfileProperty.SSO_ACCOUNT_ID,
-            ProfileProperty.SSO_ROLE_NAME,
-            ProfileProperty.WEB_IDENTITY_TOKEN_FILE);
-
     /** Returns the first configured source. It reads only settings and files, and contacts no server. */
     static CredentialSource ofThisProcess() {
         return keys().or(CredentialSource::webIdentity)
@@ -79,10 +66,8 @@ record CredentialSource(String name, String remedy, Supplier<AwsCredentialsProvi
 
     private static Optional<CredentialSource> profile() {
         String name = value(ProfileFileSystemSetting.AWS_PROFILE).orElse("default");
-        Optional<Profile> profile = ProfileFileSupplier.defaultSupplier().get().profile(name);
-        boolean chosen = profile.map(
-                        found -> !Collections.disjoint(found.properties().keySet(), OF_AN_IDENTITY))
-                .orElse(!name.equals("default"));
+        Optional<Profile> profile = ProfileFiles.ofThisProcess().profile(name);
+        boolean chosen = profile.map(ProfileFiles::hasIdentity).orElse(!name.equals("default"));
         if (!chosen) {
             return Optional.empty();
         }
@@ -93,8 +78,8 @@ record CredentialSource(String name, String remedy, Supplier<AwsCredentialsProvi
                 (signsOn ? "run 'aws sso login" : "try it with 'aws sts get-caller-identity") + " --profile " + name
                         + "'",
                 () -> ProfileCredentialsProvider.builder()
-                        // This supplier reloads a profile file that has changed, which the provider's default does not.
-                        .profileFile(ProfileFileSupplier.defaultSupplier())
+                        // The provider asks its supplier at each call, and so notices a file that has changed.
+                        .profileFile(ProfileFiles::ofThisProcess)
                         .profileName(name)
                         .build()));
     }

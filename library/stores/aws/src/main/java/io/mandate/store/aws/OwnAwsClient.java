@@ -83,6 +83,7 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
 
     private static <C extends SdkClient, B extends AwsAsyncClientBuilder<B, C> & AwsClientBuilder<B, C>> C build(
             B builder, AwsLocation location, Duration timeout, EventLoopGroup network) {
+        ProfileFiles.requireReadable();
         // Keep the connect timeout short, because a connection attempt occupies a place in the pool even after its
         // request has ended.
         Duration connecting = Collections.max(List.of(timeout, NETWORK_TIMEOUT_MIN));

@@ -205,6 +205,16 @@ class CredentialsTest {
     }
 
     @Test
+    void aFileWithAByteOrderMarkIsNamed() throws IOException {
+        Path config = write(".aws/config", "\uFEFF" + CONFIG);
+        try {
+            assertThat(say("aws.profile=default")).contains(config.toString(), "byte order mark");
+        } finally {
+            write(".aws/config", CONFIG);
+        }
+    }
+
+    @Test
     void aTermOutlivesTheRotationOfKeysInAFile() throws IOException {
         whileLeading("aws.profile=default", () -> {
             writeKeys("second-key");
