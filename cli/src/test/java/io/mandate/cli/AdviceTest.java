@@ -33,7 +33,7 @@ class AdviceTest {
     private static String advice(String line) {
         Outcome outcome = run(line);
         assertThat(outcome.exitCode()).as(line).isEqualTo(ExitCode.FAILED);
-        CommandLine command = Main.commandLine();
+        CommandLine command = Main.commandLine(line.split(" ", -1));
         for (String word : line.split(" ", -1)) {
             command = command.getSubcommands().getOrDefault(word, command);
         }

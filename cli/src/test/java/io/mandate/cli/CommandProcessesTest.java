@@ -87,7 +87,7 @@ class CommandProcessesTest {
     }
 
     private static int execute(List<String> words, String script) {
-        return Main.commandLine()
+        return Main.commandLine(words.getFirst())
                 .setOut(new PrintWriter(new StringWriter(), true))
                 .setErr(new PrintWriter(new StringWriter(), true))
                 .execute(withScript(words, script).toArray(String[]::new));

@@ -94,7 +94,8 @@ class LauncherTest {
     }
 
     static Stream<String> shells() {
-        return Stream.of("/bin/sh", "/bin/dash", "/bin/bash", "/bin/ksh", "/usr/bin/yash", "/bin/busybox sh")
+        // /bin/sh is one of these.
+        return Stream.of("/bin/dash", "/bin/bash", "/bin/ksh", "/usr/bin/yash", "/bin/busybox sh")
                 .filter(shell -> Files.isExecutable(Path.of(shell.split(" ", -1)[0])));
     }
 

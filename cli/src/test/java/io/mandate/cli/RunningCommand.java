@@ -65,7 +65,7 @@ final class RunningCommand {
     }
 
     private int execute(String... arguments) {
-        return execute(Main.commandLine(), arguments);
+        return execute(Main.commandLine(arguments), arguments);
     }
 
     private int execute(CommandLine commandLine, String... arguments) {

@@ -13,7 +13,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WrongValueTest {
     private static String refusal(String line) {
         StringWriter err = new StringWriter();
-        int exitCode = Main.commandLine().setErr(new PrintWriter(err, true)).execute(line.split(" "));
+        String[] words = line.split(" ", -1);
+        int exitCode =
+                Main.commandLine(words).setErr(new PrintWriter(err, true)).execute(words);
         assertThat(exitCode).isEqualTo(ExitCode.USAGE);
         return err.toString();
     }

@@ -160,7 +160,8 @@ class SettingsTest {
 
     private static String refusal(String... arguments) {
         StringWriter err = new StringWriter();
-        int exitCode = Main.commandLine().setErr(new PrintWriter(err, true)).execute(arguments);
+        int exitCode =
+                Main.commandLine(arguments).setErr(new PrintWriter(err, true)).execute(arguments);
         assertThat(exitCode).as("%s", err).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString().lines()).hasSize(1);
         return err.toString();
