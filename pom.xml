@@ -107,9 +107,9 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- The latest that brings the same Netty as Cassandra's driver and ZooKeeper. With a later one, an application
-      that has two of these adapters would mix versions of Netty. -->
-    <aws-sdk.version>2.61.0</aws-sdk.version>
+    <!-- From 2.61.1 it brings another Netty than Cassandra's driver and ZooKeeper, so a pair of adapters would mix
+      versions. Of the releases in between, some modules do not resolve. -->
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <!-- The one that this SDK brings. -->
     <aws-sdk.netty.version>4.1.138.Final</aws-sdk.netty.version>
     <cassandra-driver.version>4.19.4</cassandra-driver.version>
@@ -170,7 +170,8 @@
     <coverage.jvmOptions />
     <pekko.version>2.1.0</pekko.version>
     <kotlin.version>2.5.0</kotlin.version>
-    <jetcd.version>0.8.8</jetcd.version>
+    <!-- 0.8.8 needs vertx-grpc 4.5.32, which does not resolve. -->
+    <jetcd.version>0.8.7</jetcd.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
