@@ -1,8 +1,8 @@
 package io.mandate.cli.node;
 
 import io.mandate.cli.exit.SettingException;
-import io.mandate.server.InitialCluster;
 import io.mandate.server.NodeOptions;
+import io.mandate.server.cluster.InitialCluster;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

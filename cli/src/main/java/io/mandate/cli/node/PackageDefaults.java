@@ -1,7 +1,7 @@
 package io.mandate.cli.node;
 
 import io.mandate.cli.node.Setting.Source;
-import io.mandate.server.InitialCluster;
+import io.mandate.server.cluster.InitialCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

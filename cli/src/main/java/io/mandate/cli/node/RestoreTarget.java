@@ -3,7 +3,7 @@ package io.mandate.cli.node;
 import static java.util.Objects.requireNonNull;
 
 import io.mandate.cli.exit.SettingException;
-import io.mandate.server.InitialCluster;
+import io.mandate.server.cluster.InitialCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.cli.Main;
 import io.mandate.cli.exit.SettingException;
-import io.mandate.server.InitialCluster;
 import io.mandate.server.NodeOptions;
+import io.mandate.server.cluster.InitialCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import io.mandate.server.backup.Restore;
 import io.mandate.server.backup.RestoreFinisher;
 import io.mandate.server.backup.RevisionWatch;
 import io.mandate.server.backup.ScheduledBackups;
+import io.mandate.server.cluster.InitialCluster;
 import io.mandate.server.comparison.Comparisons;
 import io.mandate.server.etcd.EtcdApi;
 import io.mandate.server.etcd.InProcessServer;
@@ -40,6 +41,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -262,19 +264,22 @@ public final class Node implements AutoCloseable {
     }
 
     private RaftHost openHost(@Nullable PortTls tls, @Nullable DamagedFileException damage) throws IOException {
+        InitialCluster cluster = options.cluster();
+        Path directory = options.dataDirectory();
+        ReplicaOptions running =
+                cluster.running(options.listenPeerUrl(), directory, options.joinExisting(), options.raft(), tls);
         if (damage != null) {
-            return parts.add(RaftHost.repaired(options.cluster().running(options, tls), damage));
+            return parts.add(RaftHost.repaired(running, damage));
         }
-        Migration.runIfNeeded(options.cluster().earlierPlaces(options));
-        ReplicaOptions alone = options.cluster()
-                .alone()
-                .stopped(options.dataDirectory(), options.raft().groups());
+        int groups = options.raft().groups();
+        Migration.runIfNeeded(cluster.earlierPlaces(options.listenPeerUrl(), directory, groups));
+        ReplicaOptions alone = cluster.alone().stopped(directory, groups);
         if (options.forceNewCluster()) {
             Restore.forceNewCluster(alone);
         } else {
             Restore.startsUnforced(alone);
         }
-        return parts.add(new RaftHost(options.cluster().running(options, tls)));
+        return parts.add(new RaftHost(running));
     }
 
     private void startWorkers(RaftHost host, List<EtcdApi.Group> groups) {

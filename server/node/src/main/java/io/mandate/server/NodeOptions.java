@@ -2,6 +2,7 @@ package io.mandate.server;
 
 import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.backup.BackupSchedule;
+import io.mandate.server.cluster.InitialCluster;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.tls.TlsOptions;

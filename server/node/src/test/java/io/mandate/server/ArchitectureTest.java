@@ -66,6 +66,10 @@ class ArchitectureTest {
             .definedBy("io.mandate.server.log")
             .layer("migration")
             .definedBy("io.mandate.server.migration")
+            .layer("cluster")
+            .definedBy("io.mandate.server.cluster")
+            .whereLayer("cluster")
+            .mayOnlyBeAccessedByLayers("node")
             .whereLayer("migration")
             .mayOnlyBeAccessedByLayers("node")
             .whereLayer("log")
@@ -85,7 +89,8 @@ class ArchitectureTest {
             .whereLayer("comparison")
             .mayOnlyBeAccessedByLayers("node")
             .whereLayer("raft")
-            .mayOnlyBeAccessedByLayers("node", "metrics", "http", "etcd", "watch", "lease", "comparison", "migration")
+            .mayOnlyBeAccessedByLayers(
+                    "node", "metrics", "http", "etcd", "watch", "lease", "comparison", "migration", "cluster")
             .whereLayer("transport")
             .mayOnlyBeAccessedByLayers("raft", "node", "metrics");
 

@@ -3,6 +3,7 @@ package io.mandate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.server.cluster.InitialCluster;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.raft.IdentityException;

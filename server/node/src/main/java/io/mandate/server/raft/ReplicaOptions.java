@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  *     new cluster
  * @param peerScheme the scheme of all peer URLs, "http" or "https"
  * @param security the TLS between members, or null for "http" and for a node that is only being restored
- * @apiNote For applications.
  */
 public record ReplicaOptions(
         String node,

@@ -39,8 +39,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each port computes its handshakes on its own threads, so that clients can delay neither heartbeats nor the
  * handshakes of members. This class is thread-safe.
- *
- * @apiNote For applications.
  */
 public final class PortTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortTls.class);

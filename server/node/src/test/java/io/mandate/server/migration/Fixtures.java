@@ -2,7 +2,7 @@ package io.mandate.server.migration;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mandate.server.InitialCluster;
+import io.mandate.server.cluster.InitialCluster;
 import io.mandate.server.files.Sha256;
 import io.mandate.server.raft.ReplicaOptions;
 import java.io.IOException;

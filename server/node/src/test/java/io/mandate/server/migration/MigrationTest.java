@@ -7,7 +7,7 @@ import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.raft.HardState;
-import io.mandate.server.InitialCluster;
+import io.mandate.server.cluster.InitialCluster;
 import io.mandate.server.files.DirectoryLock;
 import io.mandate.server.files.DurableProperties;
 import io.mandate.server.log.SegmentLog;

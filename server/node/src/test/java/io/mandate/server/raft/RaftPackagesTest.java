@@ -85,6 +85,7 @@ class RaftPackagesTest {
             .resideOutsideOfPackages(
                     ROOT + "..",
                     "io.mandate.server",
+                    "io.mandate.server.cluster",
                     "io.mandate.server.metrics",
                     "io.mandate.server.backup",
                     "io.mandate.server.migration")
@@ -94,7 +95,7 @@ class RaftPackagesTest {
     @ArchTest
     static final ArchRule theNodeAndItsMetricsAlsoSeeTheHostAndItsReplicas = noClasses()
             .that()
-            .resideInAnyPackage("io.mandate.server", "io.mandate.server.metrics")
+            .resideInAnyPackage("io.mandate.server", "io.mandate.server.cluster", "io.mandate.server.metrics")
             .should()
             .dependOnClassesThat(INNER.and(not(belongToAnyOf(RaftHost.class, RaftReplica.class))));
 

@@ -3,8 +3,8 @@ package io.mandate.server.raft.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.server.InitialCluster;
 import io.mandate.server.LoggedLines;
+import io.mandate.server.cluster.InitialCluster;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;

@@ -3,7 +3,7 @@ package io.mandate.server.raft.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.server.InitialCluster;
+import io.mandate.server.cluster.InitialCluster;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.DurableProperties;
 import io.mandate.server.files.FoundDamage;

@@ -7,7 +7,7 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.raft.Position;
 import io.mandate.raft.Snapshot;
-import io.mandate.server.InitialCluster;
+import io.mandate.server.cluster.InitialCluster;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import java.io.IOException;

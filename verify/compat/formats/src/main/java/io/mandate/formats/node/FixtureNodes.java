@@ -1,10 +1,11 @@
 package io.mandate.formats.node;
 
+import java.net.InetSocketAddress;
+import io.mandate.server.files.Sha256;
 import static io.mandate.formats.node.LocalCluster.TIMEOUT;
 import static io.mandate.testkit.Eventually.eventually;
 
 import io.mandate.keyspace.api.RestorePlan;
-import io.mandate.server.InitialCluster;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.backup.BackupFile;
@@ -107,9 +108,28 @@ public final class FixtureNodes implements AutoCloseable {
                 BackupFile.open(backup), new RestorePlan(0, false, true), alone(directory.resolve("a")), bytes -> {});
     }
 
-    /** The member {@code a} of a cluster of one. */
+    /** The member {@code a} of a cluster of one, made with classes that the latest release has too. */
     public static ReplicaOptions alone(Path dataDirectory) {
-        return new InitialCluster("a", Map.of("a", peerUrl("a")), TOKEN).stopped(dataDirectory, GROUPS);
+        URI url = peerUrl("a");
+        long member = Sha256.id("member\0" + url + "\0" + TOKEN);
+        InetSocketAddress address = InetSocketAddress.createUnresolved(url.getHost(), url.getPort());
+        RaftSettings any = RaftSettings.DEFAULT;
+        return new ReplicaOptions(
+                "a" + ReplicaOptions.OF_CLUSTER + TOKEN,
+                Sha256.id("cluster\0" + TOKEN + "\0" + url),
+                member,
+                Map.of(member, address),
+                address,
+                dataDirectory,
+                false,
+                new RaftSettings(
+                        GROUPS,
+                        any.heartbeatMillis(),
+                        any.electionTimeoutMillis(),
+                        any.snapshotCount(),
+                        any.requestBytesMax()),
+                url.getScheme(),
+                null);
     }
 
     private void launch(String name, Map<String, URI> initial, boolean joins, long snapshotCount) throws IOException {

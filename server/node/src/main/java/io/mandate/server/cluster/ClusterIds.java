@@ -1,4 +1,4 @@
-package io.mandate.server;
+package io.mandate.server.cluster;
 
 import io.mandate.server.files.Sha256;
 import java.net.URI;

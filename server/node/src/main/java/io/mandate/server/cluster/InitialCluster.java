@@ -1,4 +1,4 @@
-package io.mandate.server;
+package io.mandate.server.cluster;
 
 import static io.mandate.server.raft.ReplicaOptions.OF_CLUSTER;
 import static java.util.Objects.requireNonNull;
@@ -7,6 +7,7 @@ import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.host.RaftHost;
 import io.mandate.server.tls.PortTls;
+import io.mandate.server.tls.UrlAuthority;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * @param name the name of this member, which must be a key of {@code peerUrls}
  * @param peerUrls the peer URLs of all members, by member name
  * @param token the cluster token, which distinguishes clusters that use the same addresses
- * @apiNote For applications.
  */
 public record InitialCluster(String name, Map<String, URI> peerUrls, String token) {
 
@@ -70,12 +70,12 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
         return RaftHost.hasData(dataDirectory);
     }
 
-    URI ownUrl() {
+    public URI ownUrl() {
         return requireNonNull(peerUrls.get(name));
     }
 
     /** Returns a cluster that consists of this member alone. */
-    InitialCluster alone() {
+    public InitialCluster alone() {
         return new InitialCluster(name, Map.of(name, ownUrl()), token);
     }
 
@@ -103,22 +103,18 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
      * migrated. A cluster of one has two, because {@code mandate dev} of 5c16062 derived its ids from the URL on which
      * it listened.
      */
-    List<ReplicaOptions> earlierPlaces(NodeOptions options) {
-        InitialCluster asItListens = new InitialCluster(name, Map.of(name, options.listenPeerUrl()), token);
+    public List<ReplicaOptions> earlierPlaces(URI listenPeerUrl, Path dataDirectory, int groups) {
+        InitialCluster asItListens = new InitialCluster(name, Map.of(name, listenPeerUrl), token);
         return (peerUrls.size() == 1 ? Stream.of(this, asItListens) : Stream.of(this))
-                .map(cluster ->
-                        cluster.stopped(options.dataDirectory(), options.raft().groups()))
+                .map(cluster -> cluster.stopped(dataDirectory, groups))
                 .toList();
     }
 
-    ReplicaOptions running(NodeOptions options, @Nullable PortTls tls) {
-        URI listen = options.listenPeerUrl();
-        return place(
-                new InetSocketAddress(Urls.host(listen), Urls.port(listen)),
-                options.dataDirectory(),
-                options.joinExisting(),
-                options.raft(),
-                tls);
+    /** Returns the options of this member while it runs. */
+    public ReplicaOptions running(
+            URI listenPeerUrl, Path dataDirectory, boolean joinExisting, RaftSettings settings, @Nullable PortTls tls) {
+        UrlAuthority listen = UrlAuthority.of(listenPeerUrl);
+        return place(new InetSocketAddress(listen.host(), listen.port()), dataDirectory, joinExisting, settings, tls);
     }
 
     private ReplicaOptions place(
@@ -142,6 +138,7 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
     }
 
     private static InetSocketAddress unresolved(URI url) {
-        return InetSocketAddress.createUnresolved(Urls.host(url), Urls.port(url));
+        UrlAuthority authority = UrlAuthority.of(url);
+        return InetSocketAddress.createUnresolved(authority.host(), authority.port());
     }
 }
