@@ -63,8 +63,8 @@ final class ProfileFiles {
             String text = TextFile.decode("it", bytes);
             // Dropping the mark would not help: each client of the SDK parses the files itself, whatever it is given.
             if (new String(bytes, StandardCharsets.UTF_8).startsWith("\uFEFF")) {
-                throw new IllegalArgumentException(
-                        "it begins with a byte order mark, which the AWS SDK cannot read: save it as UTF-8 without one");
+                throw new IllegalArgumentException("it begins with a byte order mark, which the AWS SDK cannot read:"
+                        + " save it as UTF-8 without one");
             }
             return ProfileFile.builder().content(text).type(type).build();
         } catch (IllegalArgumentException unusable) {

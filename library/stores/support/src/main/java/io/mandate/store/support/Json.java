@@ -58,9 +58,9 @@ public final class Json {
         reader.setStrictness(Strictness.STRICT);
         reader.setNestingLimit(DEPTH_MAX);
         try {
-            reader.peek(); // Throws for an empty text, which the parser would take for null.
+            var _ = reader.peek(); // Throws for an empty text, which the parser would take for null.
             JsonElement value = JsonParser.parseReader(reader);
-            reader.peek(); // Throws if anything follows the value.
+            var _ = reader.peek(); // Throws if anything follows the value.
             return of(value);
         } catch (IOException | JsonParseException quotesTheText) {
             Matcher position = POSITION.matcher(reader.toString());
