@@ -6,7 +6,6 @@ import io.mandate.election.internal.elections.candidate.ElectionSettings;
 import io.mandate.election.internal.elections.loop.RuntimeDriver;
 import io.mandate.election.internal.elections.runtime.RuntimeAccess;
 import io.mandate.election.internal.elections.session.SessionOptions;
-import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.store.LeaseStore;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -205,7 +204,7 @@ public final class ElectionBuilder {
      *
      * <p>These tasks may block, so the executor needs a thread for each term with running work; an executor of virtual
      * threads is suitable. A task that the executor rejects, or would run on the calling thread, runs on a thread of
-     * the library instead.
+     * the library instead. An executor that blocks when it is given a task delays the work, but not the renewals.
      */
     public ElectionBuilder executor(Executor executor) {
         this.executor = Objects.requireNonNull(executor, "executor");
@@ -288,7 +287,7 @@ public final class ElectionBuilder {
                         releasesWhenDrainTimesOut,
                         historyLength,
                         shutdownHook),
-                new UserCodeExecutor(executor == null ? driver.workers() : executor, driver.workers()),
+                driver.userCode(executor),
                 listener,
                 driver,
                 ElectionMonitor.Kind.ELECTION);

@@ -90,14 +90,14 @@ public final class Term {
      * Returns a future that completes when the holder is asked to finish its work. The holder still leads at that time;
      * the election is released when the work returns.
      *
-     * <p>If the term ends without such a request, the future fails shortly after {@link #ended} has completed. So a
-     * loop that tests {@code isDone()} ends in both cases. The cause is a
+     * <p>If the term ends without such a request, {@link #ended} completes first, and then this future fails. So a
+     * wait, a stage, and a loop that tests {@code isDone()} end in both cases. The cause is a
      * {@link java.util.concurrent.CancellationException}, which in Kotlin silently ends the coroutine that awaits it;
      * catch it if that coroutine is to lead again. Each call returns a future of its own, which you may cancel or give
      * a timeout.
      *
-     * <p>Stages see the failure only if the term was lost and its work has not returned, so they do not run in the next
-     * term. If the work has called {@code ended()} too, it first gets 30 s to return.
+     * <p>The failure waits up to 200 ms for the stages of {@code ended()}. A stage may run when the candidate's next
+     * term has begun, so let it stop only what belongs to its own term.
      */
     public CompletableFuture<Void> resignRequested() {
         return state.resignRequested();

@@ -88,9 +88,9 @@ public final class Node implements AutoCloseable {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     final CompletableFuture<String> failure = new CompletableFuture<>();
     private final CompletableFuture<String> removal = new CompletableFuture<>();
-    private final SharedFuture<Void> readyShown = new SharedFuture<>(() -> ready);
-    private final SharedFuture<String> failureShown = new SharedFuture<>(() -> failure);
-    private final SharedFuture<String> removalShown = new SharedFuture<>(() -> removal);
+    private final SharedFuture<Void> readyShown = new SharedFuture<>(ready);
+    private final SharedFuture<String> failureShown = new SharedFuture<>(failure);
+    private final SharedFuture<String> removalShown = new SharedFuture<>(removal);
 
     /**
      * Opens the parts in the reverse of the order in which they are closed. If this throws, the caller closes

@@ -141,8 +141,7 @@ class NestedMoveTest {
         PartitionMembership member = process.workload(store.client(process), "shop/orders", partitions, 1)
                 .member(name)
                 .executor(new VirtualExecutor(process))
-                .joinAsync(partition -> CompletableFuture.anyOf(
-                        partition.drainRequested(), partition.term().ended()));
+                .joinAsync(partition -> partition.drainRequested().exceptionally(lost -> null));
         members.add(member);
         return member;
     }

@@ -88,8 +88,7 @@ class SharedPrefixTest {
         PartitionMembership membership = process.workload(store, "orders", 150, 1)
                 .member("host-1")
                 .executor(new VirtualExecutor(process))
-                .joinAsync(partition -> CompletableFuture.anyOf(
-                        partition.drainRequested(), partition.term().ended()));
+                .joinAsync(partition -> partition.drainRequested().exceptionally(lost -> null));
         assertThat(time.runUntil(() -> membership.owned().size() == 150, TIMEOUT))
                 .isTrue();
         Election orders = join("orders", "host-2");

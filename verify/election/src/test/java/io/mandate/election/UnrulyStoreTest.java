@@ -164,9 +164,8 @@ class UnrulyStoreTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void membersAndRoutersRecoverWithTheStore(UnrulyStore.Fault fault) {
         store.misbehave(fault);
-        PartitionMembership membership = orders("a")
-                .joinAsync(partition -> CompletableFuture.anyOf(
-                        partition.drainRequested(), partition.term().ended()));
+        PartitionMembership membership =
+                orders("a").joinAsync(partition -> partition.drainRequested().exceptionally(lost -> null));
         PartitionRouter router = orders("router").router();
         time.runFor(TIMEOUT);
         assertThat(membership.joined()).isNotDone();

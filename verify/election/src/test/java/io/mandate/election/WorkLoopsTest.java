@@ -2,9 +2,7 @@ package io.mandate.election;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.elections.candidate.Candidate;
 import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionedWorkload;
@@ -14,7 +12,6 @@ import io.mandate.testkit.SimulatedStore;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -127,32 +124,6 @@ class WorkLoopsTest {
     }
 
     @Test
-    void aLostTermIsNoRequestAndItsEndReachesEachCaller() {
-        try (Election election = join();
-                Leadership leadership = election.lead().join()) {
-            Term term = leadership.term();
-            CompletableFuture<Object> first = CompletableFuture.anyOf(term.resignRequested(), term.ended());
-            CompletableFuture<Void> keptForLater = term.resignRequested();
-            term.ended().cancel(false);
-            // A slow stage on the end does not let the failure overtake it, but a caller that polls sees the failure.
-            var unused = term.ended()
-                    .thenRun(() -> eventually(
-                            "the loop ends", () -> term.resignRequested().isDone()));
-
-            store.pause();
-
-            assertThatThrownBy(term.resignRequested()::join)
-                    .hasCauseInstanceOf(CancellationException.class)
-                    .hasRootCauseInstanceOf(TermEndedException.class);
-            assertThat(first.join()).isInstanceOf(TermEnd.class);
-            assertThat(CompletableFuture.anyOf(keptForLater, term.resignRequested(), term.ended())
-                            .join())
-                    .isInstanceOf(TermEnd.class);
-            store.resume();
-        }
-    }
-
-    @Test
     void aTaskThatIsOnlyAStageOfTheRequestEndsAtALoss() {
         AtomicInteger begun = new AtomicInteger();
         AtomicInteger drained = new AtomicInteger();
@@ -175,40 +146,6 @@ class WorkLoopsTest {
             eventually(
                     "the task begins again",
                     () -> begun.get() > 1 && member.owned().size() == 1);
-        }
-    }
-
-    @Test
-    void noStageOfALostTermRunsInTheNextOne() {
-        try (Election election = join()) {
-            Leadership lost = election.lead().join();
-            Term term = lost.term();
-            CompletableFuture<Boolean> stage = term.resignRequested().handle((none, failure) -> true);
-            CompletableFuture<Void> released = term.ended().thenCompose(why -> lost.release());
-            TermAccess.stateOf(term).superseded();
-            released.join();
-
-            try (Leadership next = election.lead().join()) {
-                assertThat(next.term().token()).isGreaterThan(term.token());
-                assertThatThrownBy(term.resignRequested()::join).hasCauseInstanceOf(CancellationException.class);
-                assertThat(stage).isNotDone();
-            }
-        }
-    }
-
-    @Test
-    void aTermThatItsHolderEndsFailsAWaitButRunsNoStage() {
-        try (Election election = join()) {
-            Leadership leadership = election.lead().join();
-            CompletableFuture<Void> request = leadership.term().resignRequested();
-            CompletableFuture<Boolean> stage = request.handle((none, failure) -> true);
-            assertThat(request).isNotDone();
-
-            leadership.close();
-
-            assertThatThrownBy(leadership.term().resignRequested()::get)
-                    .hasCauseInstanceOf(CancellationException.class);
-            assertThat(stage).isNotDone();
         }
     }
 

@@ -57,7 +57,7 @@ public final class PartitionMembership implements AutoCloseable {
     private final MachineDriver<MembershipEvent, MembershipEffect> driver;
     private final List<Watch> watches = new ArrayList<>();
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
-    private final SharedFuture<Void> joinedShown = new SharedFuture<>(() -> joined);
+    private final SharedFuture<Void> joinedShown = new SharedFuture<>(joined);
     private final WorkThreads threads;
     private final CompletableFuture<Void> closed;
     private boolean leaving;

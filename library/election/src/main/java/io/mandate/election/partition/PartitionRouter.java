@@ -66,7 +66,7 @@ public final class PartitionRouter implements AutoCloseable {
     private final Participant participant;
     private final AtomicReferenceArray<@Nullable Entry> owners;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
-    private final SharedFuture<Void> readyShown = new SharedFuture<>(() -> ready);
+    private final SharedFuture<Void> readyShown = new SharedFuture<>(ready);
     private final Watch watch;
     private final BitSet stale = new BitSet();
     private boolean reading;

@@ -23,7 +23,7 @@ final class PassedTerm implements TermState {
     private final TermOrigin origin;
     private final Instant locked;
     private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
-    private final TermFutures shown = TermFutures.withoutRequest(this, () -> end.thenApplyAsync(why -> why));
+    private final TermFutures shown = TermFutures.withoutRequest(this, end, end.defaultExecutor());
 
     /**
      * @param locked for a keyed lock, when its text was made, which stands for the time of acquisition;

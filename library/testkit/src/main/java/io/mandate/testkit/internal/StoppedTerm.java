@@ -21,7 +21,7 @@ public final class StoppedTerm implements TermState {
     private final long token;
     private final TermOrigin origin;
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
-    private final TermFutures shown = TermFutures.withoutRequest(this, () -> ended);
+    private final TermFutures shown = TermFutures.withoutRequest(this, ended, Runnable::run);
 
     private StoppedTerm(String election, String candidate, long token, TermOrigin origin) {
         this.origin = origin;

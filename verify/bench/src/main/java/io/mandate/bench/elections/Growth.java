@@ -100,8 +100,9 @@ final class Growth {
                 .ttl(LivingLeader.TTL)
                 .joinAsync(partition -> {
                     owned.incrementAndGet();
-                    return CompletableFuture.anyOf(
-                                    partition.drainRequested(), partition.term().ended())
+                    return partition
+                            .drainRequested()
+                            .exceptionally(lost -> null)
                             .thenRun(owned::decrementAndGet);
                 })) {
             Await.result(member.joined());

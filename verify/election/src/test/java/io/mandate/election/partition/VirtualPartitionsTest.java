@@ -109,9 +109,8 @@ class VirtualPartitionsTest {
                         List.of("b", "right", 2, Map.of("address", "b:80")));
     }
 
-    private CompletableFuture<Object> ownUntilDrained(Partition partition) {
-        return CompletableFuture.anyOf(
-                partition.drainRequested(), partition.term().ended());
+    private CompletableFuture<Void> ownUntilDrained(Partition partition) {
+        return partition.drainRequested().exceptionally(lost -> null);
     }
 
     @Test

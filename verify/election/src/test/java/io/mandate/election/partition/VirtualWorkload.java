@@ -77,8 +77,7 @@ final class VirtualWorkload {
                 .label("address", member + ":80")
                 .ttl(TTL)
                 .executor(new VirtualExecutor(process))
-                .joinAsync(partition -> CompletableFuture.anyOf(
-                        partition.drainRequested(), partition.term().ended()));
+                .joinAsync(partition -> partition.drainRequested().exceptionally(lost -> null));
         processes.put(member, process);
         memberships.put(member, membership);
         return membership;

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -46,8 +45,9 @@ final class CountingMember {
                 .ttl(Duration.parse(arguments[3]))
                 .joinAsync(partition -> {
                     member.terms.add(partition.term());
-                    return CompletableFuture.anyOf(
-                                    partition.drainRequested(), partition.term().ended())
+                    return partition
+                            .drainRequested()
+                            .exceptionally(lost -> null)
                             .thenRun(() -> member.terms.remove(partition.term()));
                 });
         Executors.newSingleThreadScheduledExecutor()

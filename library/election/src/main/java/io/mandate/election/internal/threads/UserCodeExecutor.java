@@ -2,6 +2,7 @@ package io.mandate.election.internal.threads;
 
 import io.mandate.election.spi.retry.LogText;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,21 +19,30 @@ public final class UserCodeExecutor implements Executor {
 
     private final Executor chosen;
     private final Executor fallback;
+    private final Executor submitter;
 
-    /** @param fallback never rejects a task, and never runs it on the submitting thread */
-    public UserCodeExecutor(Executor chosen, Executor fallback) {
+    /**
+     * @param fallback never rejects a task, and never runs it on the submitting thread
+     * @param submitter calls the chosen executor, which may block. It must keep the order of the tasks
+     */
+    public UserCodeExecutor(Executor chosen, Executor fallback, Executor submitter) {
         this.chosen = chosen;
         this.fallback = fallback;
+        this.submitter = submitter;
     }
 
     @Override
     public void execute(Runnable task) {
+        submitter.execute(() -> submit(task));
+    }
+
+    private void submit(Runnable task) {
         Submitted submitted = new Submitted(task);
         try {
             chosen.execute(submitted);
-        } catch (RuntimeException rejected) {
+        } catch (RuntimeException | Error rejected) {
             LOG.warn("executor-refused cause=\"{}\" remedy=\"{}\"", LogText.escaped(rejected.getMessage()), REMEDY);
-            fallback.execute(task);
+            fallback.execute(submitted::runOnce);
         } finally {
             submitted.by = null;
         }
@@ -54,6 +64,7 @@ public final class UserCodeExecutor implements Executor {
      */
     private final class Submitted implements Runnable {
         private final Runnable task;
+        private final AtomicBoolean hasBegun = new AtomicBoolean();
         private volatile @Nullable Thread by = Thread.currentThread();
 
         Submitted(Runnable task) {
@@ -63,8 +74,15 @@ public final class UserCodeExecutor implements Executor {
         @Override
         public void run() {
             if (Thread.currentThread() == by) {
-                fallback.execute(task);
+                fallback.execute(this::runOnce);
             } else {
+                runOnce();
+            }
+        }
+
+        /** A pool may throw after it has queued the task, as when it cannot start a thread. */
+        void runOnce() {
+            if (hasBegun.compareAndSet(false, true)) {
                 task.run();
             }
         }

@@ -5,15 +5,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,11 +28,8 @@ public final class SharedFuture<T extends @Nullable Object> {
     /** How many of the first views always stay, because work tends to keep those that it gets when it begins. */
     private static final int PINNED = 64;
 
-    private final Supplier<CompletableFuture<T>> origin;
-    private final Futility futility;
-    private final CompletableFuture<Void> delivered = new CompletableFuture<>();
+    private final CompletableFuture<T> source;
     private int pinned;
-    private volatile @Nullable CompletableFuture<T> source;
 
     /** The views on which stages or threads may depend, the oldest first. */
     private List<View> held = new ArrayList<>();
@@ -46,68 +39,21 @@ public final class SharedFuture<T extends @Nullable Object> {
 
     private int sweepAt = SWEEP_AT_MIN;
 
-    /** @param origin returns the future; it is called once, when the first view is asked for */
-    public SharedFuture(Supplier<CompletableFuture<T>> origin) {
-        this(origin, Optional::empty);
-    }
-
-    /** Shows a future that may turn out never to complete. */
-    public SharedFuture(Supplier<CompletableFuture<T>> origin, Futility futility) {
-        this.origin = origin;
-        this.futility = futility;
-    }
-
-    /** Tells the callers of a future that it will never complete. */
-    public interface Futility {
-        /** Returns the failure for a view that is polled; empty while the future may complete. */
-        Optional<Throwable> failure();
-
-        /** Called when a view gets a stage or a waiting thread, which only {@link #failViews} can reach. */
-        default void isAwaited() {}
-
-        /** Whether it is too late for stages to run, so that a view with a stage fails for no caller. */
-        default boolean sparesStages() {
-            return false;
-        }
-    }
-
-    /** Returns a stage that completes when the future has, and the stages of its views have returned. */
-    public CompletionStage<Void> delivered() {
-        var unused = view().isDone();
-        return delivered;
-    }
-
-    /**
-     * Fails the views on which threads wait, and if asked those with stages too. An idle view stays as it is, because
-     * its caller may yet combine it with another future.
-     */
-    public void failViews(Throwable failure, boolean withStages) {
-        List<View> awaited;
-        synchronized (this) {
-            awaited = allViews().stream()
-                    .filter(view -> view.waiters.get() > 0 || (withStages && view.getNumberOfDependents() > 0))
-                    .toList();
-        }
-        awaited.forEach(view -> view.giveUp(failure));
+    /** Shows the given future. */
+    public SharedFuture(CompletableFuture<T> source) {
+        this.source = source;
+        var unused = source.whenComplete((value, failure) -> completeViews());
     }
 
     /** Returns a new future that completes as the shared one does. */
     public CompletableFuture<T> view() {
         View view = new View();
-        boolean isFirst;
-        CompletableFuture<T> shared;
         synchronized (this) {
-            isFirst = source == null;
-            shared = source == null ? origin.get() : source;
-            source = shared;
-            if (!shared.isDone()) {
+            if (!source.isDone()) {
                 view.isPinned = pinned < PINNED;
                 pinned = Math.min(pinned + 1, PINNED);
                 hold(view);
             }
-        }
-        if (isFirst) {
-            var unused = shared.whenComplete((value, failure) -> completeViews());
         }
         view.catchUp();
         return view;
@@ -160,9 +106,7 @@ public final class SharedFuture<T extends @Nullable Object> {
         }
         // Stages come last and the newest first, as on one future, because a stage may block.
         all.stream().filter(view -> view.lastStage == null).forEach(View::catchUp);
-        Collections.reverse(all);
-        all.forEach(View::catchUp);
-        delivered.complete(null);
+        all.reversed().forEach(View::catchUp);
     }
 
     private final class View extends CompletableFuture<T> {
@@ -174,14 +118,6 @@ public final class SharedFuture<T extends @Nullable Object> {
         boolean isHeld;
         volatile boolean isPolled;
         boolean isPinned;
-
-        final AtomicInteger waiters = new AtomicInteger();
-
-        /**
-         * Whether the view was passed on as a stage since its last poll. Kotlin's {@code await} does that, and polls
-         * once.
-         */
-        volatile boolean isPassedOn;
 
         /** Counts as a dependent before it is linked to this view. */
         volatile @Nullable CompletableFuture<?> lastStage;
@@ -198,9 +134,8 @@ public final class SharedFuture<T extends @Nullable Object> {
 
         /** Takes the shared result, which a blocking stage of another view may have kept from arriving. */
         void catchUp() {
-            CompletableFuture<T> shared = source;
-            if (shared != null && shared.isDone() && !isSettled()) {
-                var unused = shared.whenComplete((value, failure) -> {
+            if (source.isDone() && !isSettled()) {
+                var unused = source.whenComplete((value, failure) -> {
                     if (failure == null) {
                         complete(value);
                     } else {
@@ -218,37 +153,19 @@ public final class SharedFuture<T extends @Nullable Object> {
             completeExceptionally(failure instanceof CompletionException ? failure : new CompletionException(failure));
         }
 
-        void giveUp(Throwable failure) {
-            if (lastStage == null || !futility.sparesStages()) {
-                fail(failure);
-            }
-        }
-
         private void poll() {
             isPolled = true;
             catchUp();
-            if (!isPassedOn && !isSettled()) {
-                futility.failure().ifPresent(this::giveUp);
-            }
-            isPassedOn = false;
-        }
-
-        private void beginWait() {
-            waiters.incrementAndGet();
-            isPassedOn = false;
-            poll();
-            futility.isAwaited();
         }
 
         private void addsStage() {
             isPolled = false;
             synchronized (SharedFuture.this) {
-                if (!isHeld && !Objects.requireNonNull(source).isDone()) {
+                if (!isHeld && !source.isDone()) {
                     hold(this);
                 }
             }
             catchUp();
-            futility.isAwaited();
         }
 
         @Override
@@ -261,7 +178,6 @@ public final class SharedFuture<T extends @Nullable Object> {
 
         @Override
         public CompletableFuture<T> toCompletableFuture() {
-            isPassedOn = true;
             addsStage();
             return this;
         }
@@ -286,39 +202,33 @@ public final class SharedFuture<T extends @Nullable Object> {
 
         @Override
         public T join() {
-            beginWait();
-            try {
-                return super.join();
-            } finally {
-                waiters.decrementAndGet();
-            }
+            poll();
+            return super.join();
         }
 
         @Override
         public T get() throws InterruptedException, ExecutionException {
-            beginWait();
+            poll();
             try {
                 return super.get();
             } catch (ExecutionException failure) {
                 throw unlessInterrupted(failure);
-            } finally {
-                waiters.decrementAndGet();
             }
         }
 
         @Override
         public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-            beginWait();
+            poll();
             try {
                 return super.get(timeout, unit);
             } catch (ExecutionException failure) {
                 throw unlessInterrupted(failure);
-            } finally {
-                waiters.decrementAndGet();
             }
         }
 
-        /** Work whose term is lost expects the interruption, also if it was paused until the future had failed too. */
+        /**
+         * Work whose term is lost expects the interruption, also if the future has failed before its thread woke up.
+         */
         private ExecutionException unlessInterrupted(ExecutionException failure) throws InterruptedException {
             if (Thread.interrupted()) {
                 throw new InterruptedException(failure.getMessage());

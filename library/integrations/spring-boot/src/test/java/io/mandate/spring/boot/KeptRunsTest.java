@@ -51,9 +51,7 @@ class KeptRunsTest extends KeptJobsFixture {
                 invoices.issue("before");
                 steps.run();
             });
-            if (!CurrentTerm.get().resignRequested().isDone()) {
-                invoices.issue("after");
-            }
+            invoices.issue("after");
         }
 
         @Bean

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class SharedFutureTest {
     private final CompletableFuture<String> source = new CompletableFuture<>();
-    private final SharedFuture<String> shared = new SharedFuture<>(() -> source);
+    private final SharedFuture<String> shared = new SharedFuture<>(source);
 
     static Stream<Named<Consumer<CompletableFuture<String>>>> turnsOfALoop() {
         return Stream.of(

@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -104,8 +103,7 @@ final class Application {
                 .thenCompose(leadership -> {
                     Term term = leadership.term();
                     keepWriting(instance, process, term);
-                    return CompletableFuture.anyOf(term.resignRequested(), term.ended())
-                            .thenCompose(over -> leadership.release());
+                    return term.resignRequested().exceptionally(lost -> null).thenCompose(over -> leadership.release());
                 })
                 .whenComplete((released, resigned) -> process.deliver(() -> lead(instance, process, election)));
     }

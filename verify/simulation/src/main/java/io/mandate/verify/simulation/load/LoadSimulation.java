@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -235,7 +234,7 @@ public final class LoadSimulation {
             owners[index] = term;
         }
         term.ended().thenAccept(why -> ended(term, why));
-        return CompletableFuture.anyOf(partition.drainRequested(), term.ended()).thenRun(() -> {
+        return partition.drainRequested().exceptionally(lost -> null).thenRun(() -> {
             if (owners[index] == term) {
                 owners[index] = null;
                 owned--;

@@ -228,7 +228,6 @@ public final class Candidate implements LeaseListener {
      * @param done true if the campaign is over; false if the work must run again in another term
      */
     public void workReturned(HeldTerm of, boolean done) {
-        of.workReturned();
         loop.scheduler().execute(() -> {
             if (working == of) {
                 working = null;
@@ -390,6 +389,7 @@ public final class Candidate implements LeaseListener {
         if (begun != null) {
             begun.ended();
         }
+        over.failRequest(why);
         LOG.info(
                 "term-ended election={} candidate={} token={} why={}",
                 LogText.word(options.name()),

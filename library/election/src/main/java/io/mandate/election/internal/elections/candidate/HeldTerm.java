@@ -21,7 +21,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,14 +53,11 @@ public final class HeldTerm implements TermState {
     private final Consumer<HeldTerm> refusedHere;
     private final Consumer<TermEnd> overHere;
     private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
-    private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
-    private final CompletableFuture<Void> resignRequested = new CompletableFuture<>();
-    private final TermFutures shown = new TermFutures(this, () -> ended, resignRequested, this::loss, this::runLater);
+    private final TermFutures shown = new TermFutures(this);
     private final Term term;
     private volatile @Nullable Refusal refusal;
     private volatile boolean ofLock;
     private volatile boolean isAsked;
-    private volatile @Nullable Moment endedAt;
 
     /**
      * Creates a term that has just begun.
@@ -263,65 +262,49 @@ public final class HeldTerm implements TermState {
     }
 
     private boolean endOnce(TermEnd why) {
-        if (end.get() != null) {
-            return false;
-        }
-        // Read the clocks before claiming the end. After the claim no other thread tells the work, so a delay of this
-        // thread would delay the work's notice too.
-        Moment now = clocks.now();
         boolean first = end.compareAndSet(null, why);
         if (first) {
-            endedAt = now;
-            signal(ended, () -> ended.complete(why));
+            signal(shown::hasEnded, () -> shown.completeEnd(why));
         }
         return first;
     }
 
-    /** Returns why the term was lost a while ago. Lasting work that nobody has replaced goes on, so it has no loss. */
-    private Optional<TermEnd> loss() {
-        Moment at = endedAt;
-        if (at == null || isAsked || !ended.isDone() || clocks.now().nanosSince(at) < TermFutures.FAILURE_DELAY_NANOS) {
-            return Optional.empty();
-        }
-        boolean lasts = end.get() != TermEnd.RESIGNED && lineage.hasLastingWork(term) && !lineage.isReplaced(term);
-        return lasts ? Optional.empty() : Optional.ofNullable(end.get());
-    }
-
-    private void runLater(Runnable task) {
-        CompletableFuture<Boolean> begun = new CompletableFuture<>();
-        clocks.execute(() -> clocks.schedule(
-                TermFutures.FAILURE_DELAY_NANOS,
-                () -> signal(begun, () -> {
-                    if (begun.complete(true)) {
-                        task.run();
-                    }
-                })));
-    }
-
-    void workReturned() {
-        shown.left();
-    }
-
     void askToResign() {
         isAsked = true;
-        signal(resignRequested, () -> resignRequested.complete(null));
+        signal(this::wasAskedToResign, shown::completeRequest);
     }
 
     /**
-     * Completes a future that the work may wait for. If the work occupies the only thread of the chosen executor,
-     * another thread completes the future a little later.
+     * Fails the request to resign, unless there was one. The loop calls this after it has interrupted the work of the
+     * ended term, because the interruption would otherwise hit the clean-up of work that waited for the request.
      */
-    private void signal(CompletableFuture<?> signal, Runnable complete) {
+    void failRequest(TermEnd why) {
+        if (!isAsked) {
+            Runnable fail = () -> shown.failRequest(why);
+            runLateUnless(() -> shown.requestState() != Future.State.RUNNING, TermFutures.STAGES_NANOS_MAX, fail);
+            shown.afterEnd().thenRun(() -> workers.execute(fail));
+        }
+    }
+
+    /**
+     * Completes a future that the work may wait for. If the chosen executor does not run the task, as when the work
+     * occupies its only thread, another thread completes the future a little later.
+     */
+    private void signal(BooleanSupplier isDone, Runnable complete) {
         workers.execute(complete);
-        clocks.execute(() -> clocks.schedule(EXECUTOR_NANOS_MAX, () -> {
-            if (!signal.isDone()) {
+        runLateUnless(isDone, EXECUTOR_NANOS_MAX, complete);
+    }
+
+    private void runLateUnless(BooleanSupplier isDone, long delayNanos, Runnable complete) {
+        clocks.execute(() -> clocks.schedule(delayNanos, () -> {
+            if (!isDone.getAsBoolean()) {
                 workers.executeElsewhere(complete);
             }
         }));
     }
 
     boolean wasAskedToResign() {
-        return resignRequested.isDone();
+        return shown.requestState() == Future.State.SUCCESS;
     }
 
     /** Whether the term has ended, or its deadline has passed according to the clocks. */

@@ -4,6 +4,8 @@ import io.mandate.election.internal.elections.process.ProcessMarks;
 import io.mandate.election.internal.elections.session.SessionOptions;
 import io.mandate.election.internal.threads.KeepAlive;
 import io.mandate.election.internal.threads.OwnedThreads;
+import io.mandate.election.internal.threads.SerialExecutor;
+import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.internal.time.LoopFactory;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.time.SystemScheduler;
@@ -40,6 +42,7 @@ public final class RuntimeDriver {
     private final StoreLoops loops;
     private final LongSupplier seeds;
     private final boolean hasHook;
+    private final boolean isVirtual;
     private final Monitors monitors;
     private final @Nullable String workload;
     private final KeepAlive keepAlive;
@@ -56,6 +59,7 @@ public final class RuntimeDriver {
         this.seeds = () -> ThreadLocalRandom.current().nextLong();
         this.keepAlive = new KeepAlive(threads.named(KEEP_ALIVE));
         this.hasHook = true;
+        this.isVirtual = false;
         this.participants = new Participants(true);
         this.keptLeases = new KeptLeases(loops, participants);
         this.workload = null;
@@ -73,6 +77,7 @@ public final class RuntimeDriver {
         this.monitors = new Monitors(workers);
         this.loops = new StoreLoops(virtualLoops, monitors, () -> ProcessMarks.NONE);
         this.seeds = () -> seed;
+        this.isVirtual = true;
         this.keepAlive = new KeepAlive(threads.named(KEEP_ALIVE));
         this.hasHook = false;
         this.participants = new Participants(false);
@@ -85,6 +90,7 @@ public final class RuntimeDriver {
         this.workers = whole.workers;
         this.loops = whole.loops;
         this.seeds = whole.seeds;
+        this.isVirtual = whole.isVirtual;
         this.keepAlive = whole.keepAlive;
         this.hasHook = false;
         this.participants = new Participants(false);
@@ -152,6 +158,18 @@ public final class RuntimeDriver {
     /** Runs users' code on threads of the library. */
     public Executor workers() {
         return workers;
+    }
+
+    /**
+     * Returns the executor for the application's code. A worker calls a chosen executor, which could otherwise block a
+     * loop, and with it the renewals and the end of each term. In virtual time, other threads must not take part.
+     *
+     * @param chosen null if the application has not chosen an executor
+     */
+    public UserCodeExecutor userCode(@Nullable Executor chosen) {
+        Executor submitter =
+                chosen == null || isVirtual ? Runnable::run : new SerialExecutor(workers, Integer.MAX_VALUE);
+        return new UserCodeExecutor(chosen == null ? workers : chosen, workers, submitter);
     }
 
     /**
