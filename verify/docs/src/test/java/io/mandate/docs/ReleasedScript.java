@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
  */
 final class ReleasedScript {
     /** As in {@code // imports of README.md with archive()}, and then {@code // code of …}. */
-    private static final Pattern PASTE = Pattern.compile("// (imports|code) of (\\S+) with (.+)");
+    private static final Pattern PASTE = Pattern.compile("(?m)^ *// (imports|code) of (\\S+) with (.+)");
 
     /** The ports of a node, with its number in front or with the shell's parameter for that number. */
     private static final Pattern NODE_PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:)(\\d|\\$\\{1})(2379|2380)");
 
     private static final String PRELUDE = """
             PATH="$JDK/bin:$PWD:$PATH"
-            ln -s "$ROOT"/cli/target/mandate-*/mandate-*/bin/mandate .
+            ln -s "$ROOT"/cli/target/mandate-*/mandate-*/mandate .
             mvn() {
                 [[ $* == *compile* ]] || return 0
                 javac -proc:none -parameters -cp "$JARS" -d target/classes src/main/java/*/*.java

@@ -33,7 +33,6 @@ class ReleasedTest {
     private static final List<String> SCRIPTS = List.of(
             Released.FOLDER + "/docs/start/two-processes.md",
             Released.FOLDER + "/docs/start/spring-job.md",
-            Released.FOLDER + "/docs/start/three-nodes.md",
             "verify/compat/released/runs/snippets.md",
             "verify/compat/released/runs/examples.md");
 
@@ -85,7 +84,7 @@ class ReleasedTest {
     /** The scripts run side by side, because they mostly wait for leases and slots. */
     @Tag("slow")
     @TestFactory
-    Stream<DynamicTest> theTutorialsSnippetsAndExamplesRun(@TempDir Path home) throws Exception {
+    Stream<DynamicTest> theSnippetsExamplesAndOtherTutorialsRun(@TempDir Path home) throws Exception {
         Path examples = home.resolve("classes");
         for (String example : EXAMPLES) {
             anExampleCompiles(example, examples.resolve(example));
@@ -102,5 +101,13 @@ class ReleasedTest {
         return runs.entrySet().stream()
                 .map(run -> DynamicTest.dynamicTest(
                         run.getKey(), () -> System.out.println(run.getValue().get())));
+    }
+
+    /** This tutorial runs alone, because its commands fail if a node answers late. */
+    @Tag("slow")
+    @Test
+    void theTutorialOfThreeNodesRuns(@TempDir Path home) throws IOException {
+        assertThat(ReleasedScript.run(Released.FOLDER + "/docs/start/three-nodes.md", home, Map.of()))
+                .containsSubsequence("hello", "leading with token", "hello again");
     }
 }
