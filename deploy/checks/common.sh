@@ -89,7 +89,7 @@ trap '[ $? = 0 ] || tail -n 30 "$scratch"/*.log 2>/dev/null' EXIT
 version=$(sed -n 's:^ *<revision>\(.*\)</revision>:\1:p' common/bom/pom.xml)
 tarball=cli/target/mandate-$version.tar.gz
 zip=cli/target/mandate-$version.zip
-deb=deploy/target/mandate_${version//-/\~}_all.deb
+deb=deploy/target/mandate_${version/-SNAPSHOT/\~snapshot}_all.deb
 mandate=cli/target/mandate-$version/mandate-$version/mandate
 if [ -n "${RELEASE:-}" ]; then
     version=$(basename "$RELEASE")
