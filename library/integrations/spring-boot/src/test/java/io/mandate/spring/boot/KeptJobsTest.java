@@ -58,7 +58,25 @@ class KeptJobsTest extends KeptJobsFixture {
         ApplicationContext leader = start("", Invoices.class);
         assertThat(writes(leader, "first")).isTrue();
 
-        assertThat(writes(start("", Invoices.class), "second")).isFalse();
+        // A follower with the leader's name cannot tell that another instance leads, and waits for its timeout.
+        ApplicationContext follower = start("mandate.candidate=follower", Invoices.class);
+        assertThat(writes(follower, "second")).isFalse();
+    }
+
+    static class WithoutScheduler implements SchedulingConfigurer {
+        @Override
+        public void configureTasks(ScheduledTaskRegistrar registrar) {
+            registrar.setScheduler(null);
+        }
+    }
+
+    @Test
+    void aMethodStaysAJobIfAConfigurerRemovesTheScheduler() {
+        ApplicationContext app = start("", Hidden.class, WithoutScheduler.class);
+
+        awaitRuns(jobs(app), "hidden.run", 1);
+
+        assertThat(app.getBean(Steps.class).done).contains("hidden.run true");
     }
 
     @Test
