@@ -22,7 +22,7 @@ class LinksTest {
     private static final Pattern CODE_FILE =
             Pattern.compile("(.*/)?[^./]+|.*\\.(java|kt|xml|js|vue|json|ya?ml|sh|proto|properties|service|toml)");
 
-    /** These make up pages, to test what happens to them, or name the pages of an earlier release. */
+    /** These make up pages, to test what happens to them. */
     private static final List<String> OTHER_PATHS =
             List.of("docs/site/test/site.test.js", "verify/docs/");
 
