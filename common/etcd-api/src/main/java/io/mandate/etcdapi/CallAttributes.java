@@ -3,7 +3,11 @@ package io.mandate.etcdapi;
 import io.grpc.Attributes;
 import java.util.function.BooleanSupplier;
 
-/** The gRPC attributes with which a node's transport describes a call to the node's services. */
+/**
+ * The gRPC attributes with which a node's transport describes a call to the node's services.
+ *
+ * @apiNote For integrations.
+ */
 public final class CallAttributes {
     /**
      * The attribute that tells whether the client's side has closed the call's connection. Its value is false if the

@@ -2,7 +2,11 @@ package io.mandate.etcdapi;
 
 import io.grpc.Metadata;
 
-/** The keys of the gRPC metadata with which Mandate extends etcd's API. An etcd server ignores them. */
+/**
+ * The keys of the gRPC metadata with which Mandate extends etcd's API. An etcd server ignores them.
+ *
+ * @apiNote For integrations.
+ */
 public final class MandateMetadata {
     /**
      * The request header with the decimal number of the Raft group to which the request goes. The default is group 0.

@@ -1,6 +1,10 @@
 package io.mandate.etcdapi;
 
-/** Checks that the application's protobuf-java can run the generated messages. gRPC's own dependency is older. */
+/**
+ * Checks that the application's protobuf-java can run the generated messages. gRPC's own dependency is older.
+ *
+ * @apiNote For integrations.
+ */
 public final class ProtobufVersion {
     private ProtobufVersion() {}
 
