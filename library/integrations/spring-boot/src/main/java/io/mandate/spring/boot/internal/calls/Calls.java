@@ -25,7 +25,10 @@ import org.springframework.util.ClassUtils;
  * or reactive result has completed, and the transactions that the call has worked in have ended.
  */
 public final class Calls {
-    static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");
+    /** The class by which the starter recognizes Spring's optional support for transactions. */
+    public static final String TRANSACTION_MANAGER = "org.springframework.transaction.TransactionManager";
+
+    static final boolean TRANSACTIONS = isPresent(TRANSACTION_MANAGER);
     public static final boolean JDBC = isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
 
     private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");

@@ -66,7 +66,7 @@ public class LeaderAnnotationsConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    @ConditionalOnClass(name = "org.springframework.transaction.TransactionManager")
+    @ConditionalOnClass(name = Calls.TRANSACTION_MANAGER)
     static BeanPostProcessor mandateThreadTransactions() {
         return new ManagerListeners();
     }
