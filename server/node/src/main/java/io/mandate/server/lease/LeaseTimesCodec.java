@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes the lease renewals and TTL queries that a follower relays to the leader, and their responses. A request is
- * a list of lease ids. The response has the remaining and the granted milliseconds of each. For leases that are bound
- * to a connection, each id is followed by the connection's number and the grace period. All numbers take 8 bytes.
+ * Encodes the lease renewals and TTL queries that a follower relays to the leader, and their responses. A request is a
+ * list of lease ids. The response has the remaining and the granted milliseconds of each. For leases that are bound to
+ * a connection, each id is followed by the connection's number and the grace period. All numbers take 8 bytes.
  */
 final class LeaseTimesCodec {
     private static final int LEASE_TIME_BYTES = 2 * Long.BYTES;

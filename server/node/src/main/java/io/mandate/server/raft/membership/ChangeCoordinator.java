@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out a request to change the cluster's {@link Members}. Any node relays the request to the leader of group
- * 0, and retries if the leader changes. The leader validates it by the {@link ChangeRules} and commits it. The
+ * Carries out a request to change the cluster's {@link Members}. Any node relays the request to the leader of group 0,
+ * and retries if the leader changes. The leader validates it by the {@link ChangeRules} and commits it. The
  * {@link GroupReconciler} then reconfigures each group.
  *
  * <p>Thread-safe. The decision itself is taken on the node's loop.

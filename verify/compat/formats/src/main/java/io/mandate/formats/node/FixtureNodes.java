@@ -1,7 +1,5 @@
 package io.mandate.formats.node;
 
-import java.net.InetSocketAddress;
-import io.mandate.server.files.Sha256;
 import static io.mandate.formats.node.LocalCluster.TIMEOUT;
 import static io.mandate.testkit.Eventually.eventually;
 
@@ -10,12 +8,14 @@ import io.mandate.server.NodeOptions;
 import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.backup.BackupFile;
 import io.mandate.server.backup.Restore;
+import io.mandate.server.files.Sha256;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicaOptions;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
