@@ -59,7 +59,7 @@ class PoolsTest {
 
     /** Returns a pool with auto-commit off. */
     private DataSource pool(String kind, int size) throws SQLException {
-        switch (kind) {
+        return switch (kind) {
             case "agroal" -> {
                 AgroalDataSource pool = AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
                         .connectionPoolConfiguration(settings -> settings.maxSize(size)
@@ -67,7 +67,7 @@ class PoolsTest {
                                 .connectionFactoryConfiguration(
                                         login -> login.jdbcUrl(rig.url).autoCommit(false))));
                 pools.add(pool);
-                return pool;
+                yield pool;
             }
             case "tomcat" -> {
                 var pool = new org.apache.tomcat.jdbc.pool.DataSource();
@@ -77,7 +77,7 @@ class PoolsTest {
                 pool.setMaxActive(size);
                 pool.setDefaultAutoCommit(false);
                 pools.add(pool::close);
-                return pool;
+                yield pool;
             }
             case "dbcp" -> {
                 BasicDataSource pool = new BasicDataSource();
@@ -87,7 +87,7 @@ class PoolsTest {
                 pool.setTestOnBorrow(false);
                 pool.setDefaultAutoCommit(false);
                 pools.add(pool);
-                return pool;
+                yield pool;
             }
             default -> {
                 HikariDataSource pool = new HikariDataSource();
@@ -96,9 +96,9 @@ class PoolsTest {
                 pool.setConnectionTimeout(WAIT_MAX.toMillis());
                 pool.setAutoCommit(false);
                 pools.add(pool);
-                return pool;
+                yield pool;
             }
-        }
+        };
     }
 
     @ParameterizedTest

@@ -126,7 +126,7 @@ final class RuntimeMeters implements ElectionMonitor {
 
     @Override
     public void campaigns(Subject subject) {
-        OfSubject unused = of(subject);
+        var _ = of(subject);
     }
 
     @Override

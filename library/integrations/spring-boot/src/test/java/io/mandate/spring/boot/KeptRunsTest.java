@@ -271,7 +271,7 @@ class KeptRunsTest extends KeptJobsFixture {
         @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
         @LeaderOnly(guarded = true)
         void run() {
-            var unused = onOwnThread(SessionGuard.handOver(Executors.callable(() -> {
+            var _ = onOwnThread(SessionGuard.handOver(Executors.callable(() -> {
                 steps.run();
                 mailer.send();
                 items.bill("late");
@@ -355,7 +355,7 @@ class KeptRunsTest extends KeptJobsFixture {
     void aGuardedCallAndItsNestedCallsOutlastTheirTerm() {
         ApplicationContext app = start("mandate.ttl=1s", Button.class, Items.class);
         Steps steps = app.getBean(Steps.class);
-        var unused = onOwnThread(Executors.callable(app.getBean(Button.class)::press));
+        var _ = onOwnThread(Executors.callable(app.getBean(Button.class)::press));
         steps.await("began");
 
         loseTermAndLeadAgain(app);

@@ -79,7 +79,7 @@ public final class TermLock implements Lock {
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        boolean unused = tryLock(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+        var _ = tryLock(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
     }
 
     /**

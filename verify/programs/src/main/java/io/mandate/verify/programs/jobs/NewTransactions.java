@@ -69,7 +69,7 @@ class NewTransactions {
     }
 
     private @Nullable String askApart(String query) {
-        return apart.execute(status -> jdbc.queryForObject(query, String.class));
+        return apart.execute(status -> String.valueOf(jdbc.queryForObject(query, String.class)));
     }
 
     @GuardedJob(name = "sequence", fixedDelay = Shop.ONCE, initialDelay = Shop.AT_ONCE)

@@ -93,7 +93,7 @@ class ReadingTasks {
     void frequent(Pieces pieces) {
         pieces.once("bill", () -> jdbc.update(Shop.BOOK, "frequent", "an invoice"));
         if (!isExporting.getAndSet(true)) {
-            var unused = beginExport(NEXT_SLOT_IS_OVER);
+            var _ = beginExport(NEXT_SLOT_IS_OVER);
         }
     }
 

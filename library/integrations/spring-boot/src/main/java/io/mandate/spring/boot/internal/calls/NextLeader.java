@@ -70,7 +70,7 @@ public final class NextLeader {
 
     private void lookForOther(Election joined, Search present) {
         long pauseMillis = present.wait.isDone() ? POLL_MILLIS_AFTER_WAIT : POLL_MILLIS;
-        var unused = joined.leader()
+        var _ = joined.leader()
                 .whenCompleteAsync(
                         (leader, failure) -> {
                             Optional<Leader> later = failure == null

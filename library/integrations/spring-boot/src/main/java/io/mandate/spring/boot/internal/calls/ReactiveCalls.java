@@ -73,7 +73,7 @@ public final class ReactiveCalls {
     /** Completes the future when the stream ends, and cancels the stream if the future is cancelled. */
     private static Flux<Object> endingWith(Flux<Object> stream, CompletableFuture<Void> end) {
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
-        var unused = end.whenComplete((none, failure) -> {
+        var _ = end.whenComplete((none, failure) -> {
             if (end.isCancelled()) {
                 cancelled.complete(true);
             }

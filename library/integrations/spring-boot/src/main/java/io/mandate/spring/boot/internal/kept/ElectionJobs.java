@@ -55,7 +55,7 @@ public final class ElectionJobs {
         }
         KeptJob job = named.apply(free);
         jobs.put(free, job);
-        var unused = job.whenComplete((none, cancelled) -> remove(job));
+        var _ = job.whenComplete((none, cancelled) -> remove(job));
         if (!closing.containsKey(free) && joined != null) {
             job.startIn(joined);
         }
@@ -75,7 +75,7 @@ public final class ElectionJobs {
                 .map(LeaderSchedule::closeAsync)
                 .ifPresent(closed -> {
                     closing.put(job.name, closed);
-                    var unused = closed.thenRun(() -> closed(job.name, closed));
+                    var _ = closed.thenRun(() -> closed(job.name, closed));
                 });
     }
 
