@@ -1,5 +1,6 @@
 package io.mandate.cli;
 
+import io.mandate.cli.arguments.Spelling;
 import io.mandate.cli.exit.SettingException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +29,12 @@ final class HelpCommand implements Runnable {
         for (String word : words) {
             CommandLine below = command.getSubcommands().get(word);
             if (below == null) {
+                List<String> known = command.getSubcommands().values().stream()
+                        .filter(other -> !other.getCommandSpec().usageMessage().hidden())
+                        .map(CommandLine::getCommandName)
+                        .toList();
                 throw new SettingException("'" + command.getCommandSpec().qualifiedName() + "' has no command '" + word
-                        + "'" + WrongUsage.hint(command, word));
+                        + "'" + Spelling.hint(word, known));
             }
             command = below;
         }

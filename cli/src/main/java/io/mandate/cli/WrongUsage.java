@@ -1,14 +1,16 @@
 package io.mandate.cli;
 
+import io.mandate.cli.arguments.Spelling;
 import io.mandate.cli.arguments.WrongValue;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.output.Terminal;
 import java.io.PrintWriter;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports a command line that cannot be parsed. */
 final class WrongUsage {
@@ -30,29 +32,36 @@ final class WrongUsage {
         return ExitCode.USAGE;
     }
 
-    /** Returns picocli's suggestions as the end of a message, such as {@code "; did you mean 'get'?"}, or nothing. */
-    static String hint(CommandLine command, String word) {
-        List<String> similar = new UnmatchedArgumentException(command, List.of(word)).getSuggestions();
-        return similar.isEmpty() ? "" : "; did you mean '" + String.join("' or '", similar) + "'?";
-    }
-
     private static Optional<String> unknownWord(CommandLine command) {
+        CommandSpec spec = command.getCommandSpec();
         return command.getUnmatchedArguments().stream()
-                .filter(word ->
-                        word.startsWith("-") || !command.getSubcommands().isEmpty())
+                .filter(word -> word.startsWith("-") || !spec.subcommands().isEmpty())
                 .findFirst()
                 // Cut an option at its equals sign, because the value may be a password.
-                .map(word -> word.startsWith("-")
-                        ? noOption(command, word.split("=", 2)[0])
-                        : "there is no command '" + word + "'" + hint(command, word));
+                .map(word -> word.startsWith("-") ? noOption(word.split("=", 2)[0], spec) : noCommand(word, spec));
     }
 
-    private static String noOption(CommandLine command, String word) {
-        // picocli would suggest every option that begins with a single letter.
-        String hint = word.length() > 2 ? hint(command, word) : "";
-        boolean mayBeValue = hint.isEmpty()
-                && !command.getCommandSpec().positionalParameters().isEmpty();
+    private static String noOption(String word, CommandSpec spec) {
+        String hint = Spelling.hint(
+                word,
+                spec.options().stream()
+                        .filter(option -> !option.hidden())
+                        .map(OptionSpec::longestName)
+                        .toList());
         return "there is no option '" + word + "'"
-                + (mayBeValue ? "; put values that begin with a hyphen after --, behind all options" : hint);
+                + (hint.isEmpty() && !spec.positionalParameters().isEmpty()
+                        ? "; put values that begin with a hyphen after --, behind all options"
+                        : hint);
+    }
+
+    private static String noCommand(String word, CommandSpec spec) {
+        Stream<String> commands = spec.subcommands().values().stream()
+                .filter(below -> !below.getCommandSpec().usageMessage().hidden())
+                .map(CommandLine::getCommandName);
+        return "there is no command '" + word + "'"
+                + Spelling.hint(
+                        word,
+                        Stream.concat(commands, Stream.of("--help", "--version"))
+                                .toList());
     }
 }

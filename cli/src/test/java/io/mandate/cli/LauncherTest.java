@@ -336,7 +336,8 @@ class LauncherTest {
     @ParameterizedTest
     @ValueSource(strings = {"get", "server"})
     void theJvmTakesItsClassesFromTheCache(String command) throws Exception {
-        environment = Map.of("JAVA_HOME", System.getProperty("java.home"), "MANDATE_JAVA_OPTS", "-verbose:class");
+        environment =
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "MANDATE_JAVA_OPTS", "-verbose:class");
         ShellScript.Outcome outcome = run(
                 "\"$1\"/mandate-*/mandate-*/mandate $2 --version",
                 Path.of("target").toAbsolutePath().toString(),

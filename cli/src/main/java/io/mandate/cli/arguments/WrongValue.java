@@ -27,7 +27,8 @@ public final class WrongValue {
             List<String> words = Stream.of(argument.type().getEnumConstants())
                     .map(word -> word.toString().toLowerCase(Locale.ROOT))
                     .toList();
-            return Optional.of(name + " '" + refused.getValue() + "' must be one of " + String.join(", ", words));
+            return Optional.of(name + " '" + refused.getValue() + "' must be one of " + String.join(", ", words)
+                    + Spelling.hint(refused.getValue(), words));
         }
         if (NUMBERS.contains(argument.type()) && argument.converters().length == 0) {
             boolean isInt = argument.type() == int.class || argument.type() == Integer.class;

@@ -1,5 +1,6 @@
 package io.mandate.cli.node;
 
+import io.mandate.cli.arguments.Spelling;
 import io.mandate.cli.node.Setting.Shape;
 import java.util.List;
 import java.util.Map;

@@ -23,7 +23,6 @@ class WrongValueTest {
     @ParameterizedTest
     @CsvSource({
         "partitions e1 --pin 3, --pin '3' must have the form PARTITION=MEMBER",
-        "get k -o jsno, '--output ''jsno'' must be one of table, simple, json'",
         "dev --port x, --port 'x' must be a whole number",
         "get k --timeout soon, --timeout: 'soon' is not a duration",
         "lease grant soon, TTL: 'soon' is not a duration",
@@ -43,21 +42,22 @@ class WrongValueTest {
 
     @ParameterizedTest
     @CsvSource({
-        "gett k, get",
+        "gte k, get",
         "stauts, status",
         "delete k, del",
-        "lease grnt 5s, grant",
+        "lease grnat 5s, grant",
         "get k --endpoint=a:1, --endpoints",
         "get --prefx, --prefix",
-        "get k -json, --json"
+        "get k -json, --json",
+        "get k -o jsno, json"
     })
     void aMistypedWordGetsTheOneThatWasMeant(String line, String meant) {
-        assertThat(refusal(line).lines()).first().asString().contains("; did you mean ", "'" + meant + "'");
+        assertThat(refusal(line).lines()).first().asString().endsWith("; did you mean '" + meant + "'?");
     }
 
     @Test
-    void nothingHiddenIsSuggestedAndNoValueIsRepeated() {
-        assertThat(refusal("reherase")).doesNotContain("rehearse");
+    void nothingFarOrHiddenIsSuggestedAndNoValueIsRepeated() {
+        assertThat(refusal("frobnicate") + refusal("reherase")).doesNotContain("did you mean");
         assertThat(refusal("get k --pasword=secret")).doesNotContain("secret");
     }
 

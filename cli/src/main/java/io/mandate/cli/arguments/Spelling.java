@@ -1,21 +1,18 @@
-package io.mandate.cli.node;
+package io.mandate.cli.arguments;
 
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Finds the setting that a mistyped name was meant to be. This also decides whether an unknown key stops a node, which
- * picocli's suggestions cannot: they take two letters in common for a resemblance.
- */
-final class Spelling {
+/** Finds what a mistyped word was meant to be. picocli would list every option with the same first two letters. */
+public final class Spelling {
     private static final int SUGGESTIONS_MAX = 3;
     private static final int EDITS_MAX = 2;
 
     private Spelling() {}
 
-    /** Returns a suffix for a message, such as {@code "; did you mean 'name'?"}; empty if no known word is similar. */
-    static String hint(String typed, Collection<String> known) {
+    /** Returns a suffix for a message, such as {@code "; did you mean 'get'?"}; empty if no known word is similar. */
+    public static String hint(String typed, Collection<String> known) {
         String word = bare(typed);
         for (int edits = 0; edits <= Math.min(EDITS_MAX, (word.length() + 1) / 3); edits++) {
             int most = edits;
