@@ -173,6 +173,6 @@ public abstract class ElectionFailoverConformance extends FailoverConformance {
                 getClass().getSimpleName(),
                 what,
                 TimeUnit.NANOSECONDS.toMillis(sorted.get(sorted.size() / 2)),
-                TimeUnit.NANOSECONDS.toMillis(sorted.get(sorted.size() - 1)));
+                TimeUnit.NANOSECONDS.toMillis(sorted.getLast()));
     }
 }

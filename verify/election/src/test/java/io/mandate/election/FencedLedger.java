@@ -29,7 +29,7 @@ final class FencedLedger {
     List<String> writers() {
         List<String> writers = new ArrayList<>();
         for (Write write : writes) {
-            if (writers.isEmpty() || !writers.get(writers.size() - 1).equals(write.candidate)) {
+            if (writers.isEmpty() || !writers.getLast().equals(write.candidate)) {
                 writers.add(write.candidate);
             }
         }

@@ -175,7 +175,7 @@ class LeaderScheduleTest {
         int before = ran.size();
 
         assertThat(runUntilRan(before + 3, Duration.ofMinutes(2))).isTrue();
-        assertThat(tokens.get(tokens.size() - 1)).isGreaterThan(tokens.get(0));
+        assertThat(tokens.getLast()).isGreaterThan(tokens.get(0));
     }
 
     @Test
@@ -220,7 +220,7 @@ class LeaderScheduleTest {
         assertThat(runUntilRan(20, Duration.ofMinutes(2))).isTrue();
         assertThat(ran).doesNotHaveDuplicates();
         assertWithoutGap(ran, Duration.ofSeconds(1));
-        assertThat(tokens.get(tokens.size() - 1)).isGreaterThan(tokens.get(0));
+        assertThat(tokens.getLast()).isGreaterThan(tokens.get(0));
     }
 
     /** By less than the TTL, since the term would end otherwise. */

@@ -45,7 +45,7 @@ class RefusedLeaderTest {
         writeOnce(stray);
         fleet.runUntil(300);
 
-        assertThat(terms.get(terms.size() - 1).token()).isGreaterThan(ledger.fence.token());
+        assertThat(terms.getLast().token()).isGreaterThan(ledger.fence.token());
         assertThat(ledger.writers()).containsExactly("old");
         assertThat(ledger.slots()).containsAll(seconds(1, 299));
         assertThat(stray.health().refusal()).contains("invoices", "of another store", "mandate move");
@@ -95,7 +95,7 @@ class RefusedLeaderTest {
             writeOnce(election);
             fleet.runUntil(60);
 
-            String token = Long.toString(terms.get(terms.size() - 1).token());
+            String token = Long.toString(terms.getLast().token());
             assertThat(terms).hasSizeBetween(8, 20);
             assertThat(election.health().refusal()).contains("invoices", Long.toString(FAR), token, "mandate move");
             assertThat(log.of("write-refused"))
@@ -198,7 +198,7 @@ class RefusedLeaderTest {
 
         assertThat(messages.get(0)).endsWith("stop this work");
         assertThat(messages.get(1)).contains("mandate move");
-        assertThat(runs.get(runs.size() - 1).run().failure()).endsWith("another leader has begun");
+        assertThat(runs.getLast().run().failure()).endsWith("another leader has begun");
         assertThat(runs.get(runs.size() - 2).run().failure()).contains("mandate move");
     }
 

@@ -214,9 +214,9 @@ class RunsInPiecesTest {
         request(1);
         eventually("it is given up", () -> jobs.unfinished("bill").get().givenUp() == 1);
         request(1);
-        eventually("a success is told", () -> told.get(told.size() - 1).usual().isPresent());
+        eventually("a success is told", () -> told.getLast().usual().isPresent());
 
-        assertThat(told.get(told.size() - 1).failedSlots()).isOne();
+        assertThat(told.getLast().failedSlots()).isOne();
     }
 
     @Test

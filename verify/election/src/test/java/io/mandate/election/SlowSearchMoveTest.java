@@ -41,7 +41,7 @@ class SlowSearchMoveTest {
                     return inner.scan(prefixes);
                 }
                 endlessScans.add(new CompletableFuture<>());
-                return endlessScans.get(endlessScans.size() - 1);
+                return endlessScans.getLast();
             }
         };
         LeaseStore target = new ForwardingStore(second.client(fleet.process(process))) {

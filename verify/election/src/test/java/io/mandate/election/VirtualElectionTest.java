@@ -38,7 +38,7 @@ class VirtualElectionTest {
         CompletableFuture<List<TermRecord>> history = election.history();
         assertThat(time.runUntil(history::isDone, Duration.ofSeconds(5))).isTrue();
         List<TermRecord> terms = history.join();
-        return terms.get(terms.size() - 1).why().orElseThrow();
+        return terms.getLast().why().orElseThrow();
     }
 
     @Test

@@ -62,7 +62,7 @@ class WorkLoopsTest {
                                 test.loop(term, () -> term.resignRequested().toCompletableFuture()))),
                 Named.of("runWhileLeading", test -> {
                     Election election = test.join();
-                    var unused = election.runWhileLeadingAsync(term -> test.loop(term, term::resignRequested));
+                    var _ = election.runWhileLeadingAsync(term -> test.loop(term, term::resignRequested));
                     return election;
                 }),
                 Named.of(
@@ -177,7 +177,7 @@ class WorkLoopsTest {
                             .get(0)
                             .labels(),
                     Map.of("work-not-begun", "3")::equals);
-            var unused = election.closeAsync();
+            var _ = election.closeAsync();
         } finally {
             two.shutdown();
         }
@@ -191,7 +191,7 @@ class WorkLoopsTest {
                 Leadership leadership = first.lead().join();
                 Election second =
                         Election.on(store).name("reports").candidate("second").join()) {
-            var unused = second.lead();
+            var _ = second.lead();
 
             await(
                     lines,

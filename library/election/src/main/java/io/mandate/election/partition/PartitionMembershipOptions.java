@@ -73,17 +73,13 @@ record PartitionMembershipOptions(
     MembershipOptions decisions(LeaseStore store) {
         long ttlMillis = ttl.toMillis();
         long pollMillis =
-                store.guarantees().watches() ? clamp(5 * ttlMillis, 2_000, 30_000) : clamp(ttlMillis / 2, 50, 2_000);
+                store.guarantees().watches() ? Math.clamp(5 * ttlMillis, 2_000, 30_000) : Math.clamp(ttlMillis / 2, 50, 2_000);
         return new MembershipOptions(
                 member,
                 rebalanceDelay.toNanos(),
                 Duration.ofMillis(pollMillis).toNanos(),
-                Duration.ofMillis(clamp(ttlMillis, 500, 5_000)).toNanos(),
+                Duration.ofMillis(Math.clamp(ttlMillis, 500, 5_000)).toNanos(),
                 EARLY_RETURN_PAUSE.toNanos(),
                 rebalanceDelay.multipliedBy(2).plus(HAND_OVER_MARGIN).toNanos());
-    }
-
-    private static long clamp(long value, long min, long max) {
-        return Math.max(min, Math.min(max, value));
     }
 }

@@ -38,7 +38,7 @@ record Codings(List<String> names) {
     }
 
     boolean endsWithGzip() {
-        return !names.isEmpty() && names.get(names.size() - 1).equals(GZIP);
+        return !names.isEmpty() && names.getLast().equals(GZIP);
     }
 
     /** Returns these codings without the last coding if that is gzip, and otherwise unchanged. */

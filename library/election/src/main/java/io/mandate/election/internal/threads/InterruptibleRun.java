@@ -19,7 +19,7 @@ public final class InterruptibleRun implements Runnable {
     /** The number of stack frames to log, which is enough to reach the caller of a JDBC driver. */
     private static final int FRAMES_MAX = 25;
 
-    private static final ThreadLocal<@Nullable InterruptibleRun> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<InterruptibleRun> CURRENT = ScopedValue.newInstance();
 
     private final WorkThreads threads;
     private final Work work;
@@ -45,9 +45,9 @@ public final class InterruptibleRun implements Runnable {
      * go to the new run instead.
      */
     public static InterruptibleRun continuing(Work rest, Consumer<@Nullable Throwable> returned) {
-        InterruptibleRun first = CURRENT.get();
         InterruptibleRun next = new InterruptibleRun(new WorkThreads("a job"), rest, returned);
-        if (first != null) {
+        if (CURRENT.isBound()) {
+            InterruptibleRun first = CURRENT.get();
             synchronized (first) {
                 first.continuation = next;
                 if (Thread.interrupted()) {
@@ -67,16 +67,16 @@ public final class InterruptibleRun implements Runnable {
             }
         }
         Throwable thrown = null;
-        InterruptibleRun outer = CURRENT.get();
-        CURRENT.set(this);
         threads.entered();
         try {
-            work.run();
+            ScopedValue.where(CURRENT, this).call(() -> {
+                work.run();
+                return true;
+            });
         } catch (Throwable failed) {
             thrown = failed;
         } finally {
             threads.left();
-            CURRENT.set(outer);
         }
         synchronized (this) {
             thread = null;
@@ -108,8 +108,8 @@ public final class InterruptibleRun implements Runnable {
      * the work has noticed an interruption before, this shows that it continues regardless.
      */
     public static void workGoesOn() {
-        InterruptibleRun run = CURRENT.get();
-        if (run != null && run.interrupted) {
+        if (CURRENT.isBound() && CURRENT.get().interrupted) {
+            InterruptibleRun run = CURRENT.get();
             synchronized (run) {
                 run.wentOn |= run.noticed || !Thread.currentThread().isInterrupted();
             }

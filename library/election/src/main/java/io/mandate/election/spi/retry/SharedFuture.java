@@ -42,7 +42,7 @@ public final class SharedFuture<T extends @Nullable Object> {
     /** Shows the given future. */
     public SharedFuture(CompletableFuture<T> source) {
         this.source = source;
-        var unused = source.whenComplete((value, failure) -> completeViews());
+        var _ = source.whenComplete((value, failure) -> completeViews());
     }
 
     /** Returns a new future that completes as the shared one does. */
@@ -135,7 +135,7 @@ public final class SharedFuture<T extends @Nullable Object> {
         /** Takes the shared result, which a blocking stage of another view may have kept from arriving. */
         void catchUp() {
             if (source.isDone() && !isSettled()) {
-                var unused = source.whenComplete((value, failure) -> {
+                var _ = source.whenComplete((value, failure) -> {
                     if (failure == null) {
                         complete(value);
                     } else {

@@ -327,7 +327,7 @@ class FileGuardTest {
                     java.time.Instant.EPOCH,
                     new CompletedOperation.Retention(Duration.ofDays(2 - i % 2), FileOptions.RETENTION_COUNT_MAX)));
         }
-        CompletedOperation next = done.remove(done.size() - 1);
+        CompletedOperation next = done.removeLast();
 
         List<CompletedOperation> kept = CompletedOperation.with(done, next);
 

@@ -70,7 +70,7 @@ class KeptAttributesTest {
     }
 
     private Request lastPut() {
-        return puts().get(puts().size() - 1);
+        return puts().getLast();
     }
 
     private Request fenced() {

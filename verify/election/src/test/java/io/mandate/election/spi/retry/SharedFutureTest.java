@@ -28,17 +28,17 @@ class SharedFutureTest {
                 Named.of("complete", view -> view.complete("own")),
                 Named.of("a timeout", view -> view.completeExceptionally(new TimeoutException())),
                 Named.of("Kotlin's cancelled await", view -> {
-                    var unused = view.toCompletableFuture().handle((value, failure) -> value);
+                    var _ = view.toCompletableFuture().handle((value, failure) -> value);
                     view.cancel(false);
                 }),
                 Named.of("either", view -> {
                     CompletableFuture<String> other = new CompletableFuture<>();
-                    var unused = other.applyToEither(view, String::trim);
+                    var _ = other.applyToEither(view, String::trim);
                     other.complete("first");
                 }),
                 Named.of("anyOf", view -> {
                     CompletableFuture<String> other = new CompletableFuture<>();
-                    var unused = CompletableFuture.anyOf(view, other);
+                    var _ = CompletableFuture.anyOf(view, other);
                     other.complete("first");
                 }));
     }
@@ -74,7 +74,7 @@ class SharedFutureTest {
     @Test
     void aStageSeesTheOtherViewsComplete() {
         CompletableFuture<String> other = shared.view();
-        var unused = other.thenRun(() -> {});
+        var _ = other.thenRun(() -> {});
         CompletableFuture<Boolean> seen = shared.view().thenApply(value -> other.isDone());
 
         source.complete("done");

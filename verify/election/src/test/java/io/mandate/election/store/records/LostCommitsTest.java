@@ -251,7 +251,7 @@ class LostCommitsTest {
                 }
             } else if (choice < 6 && !created.isEmpty()) {
                 deleted.add(created.remove(random.nextInt(created.size())));
-                delete(deleted.get(deleted.size() - 1));
+                delete(deleted.getLast());
             } else if (choice == 6) {
                 database.failOver(random.nextInt(6));
             } else if (get(holder.renew(lease)).isEmpty()) {

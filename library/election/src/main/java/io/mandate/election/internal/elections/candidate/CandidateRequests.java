@@ -141,7 +141,7 @@ final class CandidateRequests {
                     LogText.word(options.name()),
                     LogText.word(options.candidate()),
                     LogText.word(ahead.get(0)),
-                    LogText.word(ahead.get(ahead.size() - 1)),
+                    LogText.word(ahead.getLast()),
                     ahead.size(),
                     ttl.multipliedBy(ttls));
         }

@@ -123,7 +123,7 @@ public final class ElectionDriver {
      * least twice in a TTL, so that a hand-over takes no longer than a failover.
      */
     private static long pollNanos(long ttlMillis, boolean watches) {
-        long millis = watches ? Math.max(2_000, Math.min(30_000, 5 * ttlMillis)) : Math.min(5_000, ttlMillis / 2);
+        long millis = watches ? Math.clamp(5 * ttlMillis, 2_000, 30_000) : Math.min(5_000, ttlMillis / 2);
         return millis * 1_000_000;
     }
 

@@ -33,12 +33,11 @@ public final class Mailbox {
         running = false;
         Throwable first = defect;
         defect = null;
-        if (first instanceof Error error) {
-            throw error;
-        } else if (first instanceof RuntimeException exception) {
-            throw exception;
-        } else if (first != null) {
-            throw new IllegalStateException(first);
+        switch (first) {
+            case null -> {}
+            case Error error -> throw error;
+            case RuntimeException exception -> throw exception;
+            default -> throw new IllegalStateException(first);
         }
     }
 

@@ -83,7 +83,7 @@ public final class LentObject implements InvocationHandler {
     /** Generates the proxy classes that most work needs. A new leader's first write would otherwise wait for that. */
     public static void defineClasses() {
         for (Class<?> type : List.of(Connection.class, PreparedStatement.class, ResultSet.class)) {
-            Object unused = Proxy.newProxyInstance(
+            var _ = Proxy.newProxyInstance(
                     LentObject.class.getClassLoader(), INTERFACES.get(type), (proxy, method, arguments) -> null);
         }
     }

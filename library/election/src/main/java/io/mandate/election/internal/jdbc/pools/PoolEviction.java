@@ -48,7 +48,7 @@ public final class PoolEviction {
     public static void evictAtClose(Connection borrowed) {
         try {
             if (borrowed.getClass().getName().equals("io.agroal.pool.wrapper.ConnectionWrapper")) {
-                Object unused = get(get(borrowed, "getHandler"), "setFlushOnly");
+                var _ = get(get(borrowed, "getHandler"), "setFlushOnly");
             } else if (borrowed instanceof PooledConnection) {
                 Class<?> ofTomcat = Class.forName(
                         DriverLogins.TOMCAT_CONNECTION,
@@ -66,7 +66,7 @@ public final class PoolEviction {
         try {
             Object hikari = unwrapped(pool, DriverLogins.HIKARI);
             if (hikari != null) {
-                Object unused = get(get(hikari, "getHikariPoolMXBean"), "softEvictConnections");
+                var _ = get(get(hikari, "getHikariPoolMXBean"), "softEvictConnections");
             }
         } catch (ReflectiveOperationException otherVersion) {
             warnOnce("pool-eviction", otherVersion);

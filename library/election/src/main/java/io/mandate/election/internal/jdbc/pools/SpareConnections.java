@@ -60,7 +60,7 @@ public final class SpareConnections {
             if (!spare.isValid(VALID_SECONDS_MAX)) {
                 throw new SQLException("the login beside the pool has got no session");
             } else if (Dialect.of(spare) == Dialect.POSTGRESQL) {
-                var unused = Sql.of("SELECT set_config('role', ?, false)", role.get())
+                var _ = Sql.of("SELECT set_config('role', ?, false)", role.get())
                         .rows(spare, Sql.UNTIMED, row -> true);
             }
             return spare;

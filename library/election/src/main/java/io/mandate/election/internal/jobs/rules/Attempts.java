@@ -40,12 +40,12 @@ public final class Attempts {
 
         /** Classifies the exception of an exactly-once job. */
         public static Obstacle of(@Nullable Throwable thrown) {
-            if (thrown instanceof DatabaseOutageException) {
-                return OUTAGE;
-            } else if (thrown instanceof HoldUpException) {
-                return HOLD_UP;
-            }
-            return thrown instanceof SetbackException ? SETBACK : NONE;
+            return switch (thrown) {
+                case DatabaseOutageException _ -> OUTAGE;
+                case HoldUpException _ -> HOLD_UP;
+                case SetbackException _ -> SETBACK;
+                case null, default -> NONE;
+            };
         }
     }
 

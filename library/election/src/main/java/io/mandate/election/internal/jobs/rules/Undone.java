@@ -123,7 +123,7 @@ public final class Undone {
         List<JobRun> whole = successesAtOnce(job).toList();
         boolean spansDays = whole.size() > 2
                 && Duration.between(
-                                        whole.get(whole.size() - 1).began(),
+                                        whole.getLast().began(),
                                         whole.get(0).began())
                                 .compareTo(OUTLIER_SPAN)
                         > 0;

@@ -93,7 +93,7 @@ public record Control(
     }
 
     private Pause last() {
-        return pauses.get(pauses.size() - 1);
+        return pauses.getLast();
     }
 
     /** Returns when the last pause ended. Empty once a leader has counted that pause's slots and removed the pause. */

@@ -151,7 +151,7 @@ public final class Planner {
         for (int member = 0; member < excess.length; member++) {
             keep(own.get(member), member, excess[member], capacity, unassigned);
         }
-        int ofUnowned = Math.min(unowned.size(), Math.max(0, capacity.all() - unassigned.size()));
+        int ofUnowned = Math.clamp(capacity.all() - unassigned.size(), 0, unowned.size());
         unassigned.addAll(returnToPreviousOwners(unowned, ofUnowned, capacity));
         spread(unassigned, capacity);
         return new PreviousOwners(last, active, owners).plan();

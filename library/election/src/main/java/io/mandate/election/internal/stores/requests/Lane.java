@@ -75,7 +75,7 @@ final class Lane {
         this.loop = loop;
         this.window = window;
         this.timeoutNanosMin = timeoutNanosMin;
-        long pauseNanosMax = Math.max(PAUSE_NANOS_MIN, Math.min(PAUSE_NANOS_MAX, timeoutNanosMin / 4));
+        long pauseNanosMax = Math.clamp(timeoutNanosMin / 4, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
         this.pauses = Backoff.between(Duration.ofNanos(PAUSE_NANOS_MIN), Duration.ofNanos(pauseNanosMax));
         this.random = random;
         this.before = before;

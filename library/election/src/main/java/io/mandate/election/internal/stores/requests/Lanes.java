@@ -62,7 +62,7 @@ public final class Lanes {
         // The timeout must be long enough for the adapter, which may take a third of the TTL for a request. Emulated
         // leases send up to three requests in a row to their adapter.
         boolean emulated = store.guarantees().expiry() == StoreGuarantees.Expiry.OBSERVER;
-        long timeoutNanos = Math.max(TIMEOUT_NANOS_MIN, Math.min(TIMEOUT_NANOS_LOW, ttlNanos));
+        long timeoutNanos = Math.clamp(ttlNanos, TIMEOUT_NANOS_MIN, TIMEOUT_NANOS_LOW);
         timeoutNanos = Math.max(timeoutNanos, Math.min(Lane.TIMEOUT_NANOS_MAX, emulated ? ttlNanos : ttlNanos / 3));
         Latency latency = new Latency();
         Limits first = new Limits(WINDOW_INITIAL, WINDOW_INITIAL, WINDOW_MAX, queueNanos, ttlNanos / 3);

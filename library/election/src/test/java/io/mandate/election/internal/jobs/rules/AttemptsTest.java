@@ -96,7 +96,7 @@ class AttemptsTest {
     }
 
     private Duration lag() {
-        JobRun last = runs.get(runs.size() - 1);
+        JobRun last = runs.getLast();
         return Duration.between(last.slot(), last.began());
     }
 
@@ -242,7 +242,7 @@ class AttemptsTest {
         leadFor(DAY.multipliedBy(3));
 
         List<Duration> attempts = attemptsOf(SLOT.plus(DAY.multipliedBy(2)));
-        assertThat(attempts.get(attempts.size() - 1).minus(attempts.get(0))).isBetween(HOUR, HOUR.plus(MINUTE));
+        assertThat(attempts.getLast().minus(attempts.get(0))).isBetween(HOUR, HOUR.plus(MINUTE));
         assertThat(attemptsOf(SLOT.plus(DAY))).endsWith(DAY.multipliedBy(4));
         assertThat(attemptsOf(SLOT.plus(DAY.multipliedBy(5)))).endsWith(DAY);
     }

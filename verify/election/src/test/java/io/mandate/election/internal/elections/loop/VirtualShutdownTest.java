@@ -92,7 +92,7 @@ class VirtualShutdownTest {
         };
         try (InMemoryStore real = SimulatedStore.inMemory()) {
             Election.on(real).runtime(runtime).name("always").join().runInEveryTerm(work);
-            var unused = Election.on(real).runtime(runtime).name("once").join().runWhileLeadingAsync(work);
+            var _ = Election.on(real).runtime(runtime).name("once").join().runWhileLeadingAsync(work);
             PartitionedWorkload.of(real, "orders", 1)
                     .runtime(runtime)
                     .member("only")

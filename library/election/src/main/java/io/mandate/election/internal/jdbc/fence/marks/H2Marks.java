@@ -77,7 +77,7 @@ final class H2Marks implements SessionMarks {
 
     @Override
     public Optional<String> end(FenceTable table, long stamp) throws SQLException {
-        var unused = Sql.of("SELECT ABORT_SESSION(SESSION_ID)")
+        var _ = Sql.of("SELECT ABORT_SESSION(SESSION_ID)")
                 .plus(marked(table, stamp))
                 .rows(table.connection(), Sql.UNTIMED, row -> row.getBoolean(1));
         return Optional.empty();

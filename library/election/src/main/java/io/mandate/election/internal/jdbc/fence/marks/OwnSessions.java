@@ -137,7 +137,7 @@ final class OwnSessions {
                 connection, Dialect.of(connection), FenceTable.NAME, SessionTakeOver.resourceOf(""), VALIDATION_MAX);
         try {
             marks.markIf(table, Sql.of("token < ?", 0L));
-            var unused = marks.holders(table, 0);
+            var _ = marks.holders(table, 0);
         } catch (SQLException | RuntimeException failure) {
             if (!(failure instanceof SQLException ofDatabase && FenceTables.areOutOfReach(connection, ofDatabase))) {
                 requireOutage(connection, failure);

@@ -281,7 +281,7 @@ final class SessionTakeOver {
         for (OtherLogins.Login login : logins) {
             try (Connection other = login.connections().open();
                     AutoCommit idle = AutoCommit.on(other)) {
-                var unused = marks.end(
+                var _ = marks.end(
                         new FenceTable(idle.connection(), table.dialect(), name, table.resource(), table.timeout()),
                         stamp);
             } catch (SQLException | RuntimeException failure) {

@@ -113,7 +113,7 @@ public final class MySqlEviction {
             try (MySqlHolderCheck check = new MySqlHolderCheck(table.of(resource), term)) {
                 HolderRow stale = check.predecessor();
                 if (stale != null) {
-                    var unused = check.end(stale);
+                    var _ = check.end(stale);
                 }
             } catch (SQLException failure) {
                 report(table.of(resource), url(table.connection()), failure);

@@ -227,7 +227,7 @@ public final class PostgresMarks implements SessionMarks {
             return Optional.empty();
         }
         // One session that must not be ended fails the statement, so end those of this login apart.
-        var unused = terminate(
+        var _ = terminate(
                 table,
                 locks(table, stamp)
                         .plus(" AND pid IN (SELECT pid FROM pg_catalog.pg_stat_activity")
@@ -241,7 +241,7 @@ public final class PostgresMarks implements SessionMarks {
         String refusal = null;
         for (String termination : PostgresServer.TERMINATIONS) {
             try {
-                var unused = onPrimary(Sql.of(termination).plus(locks))
+                var _ = onPrimary(Sql.of(termination).plus(locks))
                         .rows(table.connection(), table.timeout(), row -> row.getBoolean(1));
                 return null;
             } catch (SQLException failure) {
