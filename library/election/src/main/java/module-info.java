@@ -1,7 +1,7 @@
 /**
  * Leader election: {@link io.mandate.election.Election} is where to begin.
  *
- * <p>The packages below {@code io.mandate.election.internal} are for the test kit only, and change without notice.
+ * <p>The packages below {@code io.mandate.election.internal} are for Mandate's own modules, and change without notice.
  * Adapters, guards and integrations use {@code io.mandate.election.spi}.
  */
 @SuppressWarnings("module") // The modules of the qualified exports are built after this one.
@@ -46,6 +46,17 @@ module io.mandate.election {
     exports io.mandate.election.internal.elections.runtime to
             io.mandate.testkit;
     exports io.mandate.election.internal.jdbc.sql to
+            io.mandate.testkit;
+    exports io.mandate.election.internal.shared to
+            io.mandate.server,
+            io.mandate.spring.boot,
+            io.mandate.testkit;
+    exports io.mandate.election.internal.shared.integration to
+            io.mandate.cli,
+            io.mandate.spring.boot,
+            io.mandate.store.cassandra,
+            io.mandate.store.consul,
+            io.mandate.store.zookeeper,
             io.mandate.testkit;
     exports io.mandate.election.internal.stores.requests to
             io.mandate.testkit;

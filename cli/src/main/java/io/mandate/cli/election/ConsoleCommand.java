@@ -6,7 +6,7 @@ import io.mandate.cli.environment.Variables;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.console.store.StoreConsole;
-import io.mandate.election.spi.SecretFile;
+import io.mandate.election.internal.shared.integration.SecretFile;
 import io.mandate.election.store.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -26,7 +26,7 @@ import io.mandate.election.store.records.EmulatedLeases;
 import io.mandate.etcdapi.console.JobRow;
 import io.mandate.etcdapi.console.View;
 import io.mandate.etcdapi.console.ViewRequest;
-import io.mandate.testkit.InMemoryCasStore;
+import io.mandate.testkit.internal.tools.InMemoryCasStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -56,7 +56,13 @@ class ArchitectureTest {
             .consideringOnlyDependenciesInLayers()
             .ensureAllClassesAreContainedInArchitecture()
             .layer("API")
-            .definedBy(FACADES.or(in(".job", ".partition", ".guard.*..", ".spi", ".internal.elections.runtime")))
+            .definedBy(FACADES.or(in(
+                    ".job",
+                    ".partition",
+                    ".guard.*..",
+                    ".spi",
+                    ".internal.shared.integration",
+                    ".internal.elections.runtime")))
             .layer("moves")
             .definedBy(in(".internal.moves"))
             .layer("jobs")
@@ -70,7 +76,7 @@ class ArchitectureTest {
             .layer("stores")
             .definedBy(in(".store..", ".internal.stores.."))
             .layer("base")
-            .definedBy(VALUES.or(in(".guard", ".spi.*", ".internal.threads", ".internal.time..")))
+            .definedBy(VALUES.or(in(".guard", ".spi.*", ".internal.shared", ".internal.threads", ".internal.time..")))
             .whereLayer("API")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("moves")

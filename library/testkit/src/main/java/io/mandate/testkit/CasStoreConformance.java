@@ -6,6 +6,7 @@ import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
+import io.mandate.testkit.internal.LossyProxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasStore;
+import io.mandate.testkit.internal.tools.InMemoryCasStore;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.InetAddress;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.testkit.internal.LossyProxy;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

@@ -6,6 +6,7 @@ import io.mandate.election.store.CasResult;
 import io.mandate.election.store.ConditionalPut;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
+import io.mandate.testkit.internal.tools.ForwardingStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,6 @@
 package io.mandate.server;
 
-import io.mandate.election.spi.retry.SharedFuture;
+import io.mandate.election.internal.shared.SharedFuture;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Request;

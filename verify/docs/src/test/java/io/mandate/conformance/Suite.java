@@ -1,8 +1,8 @@
 package io.mandate.conformance;
 
 import io.mandate.testkit.CasStoreConformance;
-import io.mandate.testkit.ElectionFailoverConformance;
 import io.mandate.testkit.StoreConformance;
+import io.mandate.testkit.internal.tools.ElectionFailoverConformance;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;

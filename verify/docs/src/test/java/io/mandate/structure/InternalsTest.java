@@ -11,15 +11,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What Mandate's adapters and integrations do, a third party can do too. */
+/** Mandate's adapters and integrations use the public API, and of the internals only those below {@code shared}. */
 class InternalsTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
-    private static final Pattern INTERNAL = Pattern.compile("io\\.mandate\\.(election|testkit)\\.internal\\b");
-    private static final Pattern INTERNAL_EXPORT = Pattern.compile("exports\\s+[\\w.]+\\.internal[\\w.]*\\s*([^;]*);");
+    private static final Pattern INTERNAL =
+            Pattern.compile("io\\.mandate\\.(election|testkit)\\.internal\\b(?!\\.shared\\b)");
+    private static final Pattern INTERNAL_EXPORT =
+            Pattern.compile("exports\\s+[\\w.]+\\.internal(?!\\.shared\\b)[\\w.]*\\s*([^;]*);");
 
     @Test
-    void theLibraryExportsItsInternalsToTheTestKitOnly() throws IOException {
+    void theLibraryExportsItsOtherInternalsToTheTestKitOnly() throws IOException {
         String declaration = Files.readString(ROOT.resolve("library/election/src/main/java/module-info.java"));
 
         assertThat(INTERNAL_EXPORT

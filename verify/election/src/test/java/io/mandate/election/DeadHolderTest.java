@@ -6,7 +6,7 @@ import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.election.partition.WorkloadState;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.CasStore;
-import io.mandate.testkit.InMemoryCasStore;
+import io.mandate.testkit.internal.tools.InMemoryCasStore;
 import io.mandate.testkit.time.VirtualExecutor;
 import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;

@@ -7,7 +7,7 @@ import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
-import io.mandate.testkit.ForwardingStore;
+import io.mandate.testkit.internal.tools.ForwardingStore;
 import io.mandate.testkit.time.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.mandate.election;
 import static io.mandate.election.VirtualCandidates.DRAIN_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.election.internal.shared.integration.ElectionShutdown;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.job.Unguarded;
-import io.mandate.election.spi.ElectionShutdown;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.mandate.election.internal;
 
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
-import io.mandate.election.spi.retry.SharedFuture;
+import io.mandate.election.internal.shared.SharedFuture;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -15,6 +15,7 @@ import io.mandate.election.internal.jdbc.runs.RunPieces;
 import io.mandate.election.internal.jdbc.sql.Transaction;
 import io.mandate.election.internal.jdbc.turns.PoolShare;
 import io.mandate.election.internal.jobs.driver.ElectionCheck;
+import io.mandate.election.internal.shared.integration.JobOwner;
 import io.mandate.election.internal.threads.RunPool;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
@@ -245,6 +246,7 @@ public final class JdbcJob {
             }
         };
         return new Guarded(
-                JobOwner.read(name, guard).check, inRuns.apply(new GuardedRuns(guard, dataSource, transactions, null)));
+                JobOwner.read(name, guard).check(),
+                inRuns.apply(new GuardedRuns(guard, dataSource, transactions, null)));
     }
 }

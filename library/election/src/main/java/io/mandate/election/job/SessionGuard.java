@@ -11,7 +11,7 @@ import io.mandate.election.internal.jdbc.sessions.GuardScope;
 import io.mandate.election.internal.jdbc.sessions.Logins;
 import io.mandate.election.internal.jdbc.sessions.SessionOptions;
 import io.mandate.election.internal.jdbc.sql.SqlName;
-import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.spi.jdbc.SessionUse;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.jdbc.WatchedDataSource;

@@ -85,7 +85,7 @@ final class PartitionElections {
         campaigns
                 .campaign(election, term -> begin(partition, term), () -> terms.remove(partition), threads)
                 .whenComplete((done, failure) -> election.closeAsync()
-                        .whenComplete((closed, unused) -> loop.execute(() -> released(partition, failure))));
+                        .whenComplete((closed, _) -> loop.execute(() -> released(partition, failure))));
     }
 
     /** Records that the work of a term begins, and returns the partition for that work. Runs on the work's thread. */

@@ -72,8 +72,9 @@ record PartitionMembershipOptions(
     /** The options of the state machine that decides for this member. */
     MembershipOptions decisions(LeaseStore store) {
         long ttlMillis = ttl.toMillis();
-        long pollMillis =
-                store.guarantees().watches() ? Math.clamp(5 * ttlMillis, 2_000, 30_000) : Math.clamp(ttlMillis / 2, 50, 2_000);
+        long pollMillis = store.guarantees().watches()
+                ? Math.clamp(5 * ttlMillis, 2_000, 30_000)
+                : Math.clamp(ttlMillis / 2, 50, 2_000);
         return new MembershipOptions(
                 member,
                 rebalanceDelay.toNanos(),

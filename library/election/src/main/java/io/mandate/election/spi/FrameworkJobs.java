@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Helpers for a job that stays with a framework's scheduler, which computes its times and runs it on its own threads.
  * Such a run <em>lasts</em>: neither the close of its schedule nor the end of its term interrupts it, and the
  * candidate's next term takes it over, with the sessions that it has under a {@link SessionGuard}. It is interrupted
- * when another candidate begins a run of the job. When the framework {@linkplain ElectionShutdown shuts down}, the run
- * has as long as the framework waits for it. This class is thread-safe.
+ * when another candidate begins a run of the job. When the framework shuts down, the run has as long as the framework
+ * waits for it. This class is thread-safe.
  *
  * @apiNote For integrations.
  */

@@ -2,9 +2,9 @@ package io.mandate.testkit.job;
 
 import io.mandate.election.internal.Proxies;
 import io.mandate.election.internal.jdbc.sql.SnapshotReads;
+import io.mandate.election.internal.shared.Callers;
+import io.mandate.election.internal.shared.integration.Snapshots;
 import io.mandate.election.job.Unguarded;
-import io.mandate.election.spi.Snapshots;
-import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.testkit.job.Trace.Cover;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

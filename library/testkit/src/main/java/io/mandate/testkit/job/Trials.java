@@ -4,7 +4,7 @@ import io.mandate.election.FailedRuns;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
-import io.mandate.election.spi.jdbc.Callers;
+import io.mandate.election.internal.shared.Callers;
 import io.mandate.testkit.internal.StoppedTerm;
 import io.mandate.testkit.job.Instance.Stop;
 import io.mandate.testkit.job.Trace.Cover;

@@ -169,7 +169,7 @@ public final class VirtualTime {
             while (thrownMeanwhile == null && !events.isEmpty() && events.first().timeNanos < untilNanos) {
                 happen(events.pollFirst());
                 // Evaluate the condition although it cannot end the run here, because it may check invariants.
-                boolean unused = condition.getAsBoolean();
+                var _ = condition.getAsBoolean();
             }
         } catch (RuntimeException | Error thrown) {
             thrownMeanwhile = thrown;

@@ -5,7 +5,7 @@ import static io.mandate.testkit.Eventually.eventually;
 import io.mandate.bench.page.Findings;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.fixtures.ServedStore;
-import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy;
 import io.mandate.verify.process.Pause;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.mandate.verify.election;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.store.etcd.EtcdStore;
-import io.mandate.testkit.ElectionFailoverConformance;
+import io.mandate.testkit.internal.tools.ElectionFailoverConformance;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.TestedServer;

@@ -117,7 +117,7 @@ public final class Mover {
                         if (failure == null) {
                             arrived(names);
                             CompletableFuture.allOf(begun.release(), longHolders.close())
-                                    .whenComplete((released, unused) -> loop.execute(this::drain));
+                                    .whenComplete((released, _) -> loop.execute(this::drain));
                         } else {
                             failed(begun, Causes.unwrap(failure));
                         }
@@ -158,7 +158,7 @@ public final class Mover {
             return;
         }
         long pauseNanos = pauseAfter(failure, 0);
-        failed.release().whenComplete((released, unused) -> loop.execute(() -> loop.schedule(pauseNanos, this::begin)));
+        failed.release().whenComplete((released, _) -> loop.execute(() -> loop.schedule(pauseNanos, this::begin)));
     }
 
     /**
@@ -274,7 +274,7 @@ public final class Mover {
         over = true;
         CompletableFuture<Void> released = attempt == null ? CompletableFuture.allOf() : attempt.release();
         CompletableFuture.allOf(released, longHolders.close(), drain.close())
-                .whenComplete((done, unused) -> move.target().workers().execute(() -> {
+                .whenComplete((done, _) -> move.target().workers().execute(() -> {
                     runtime.endLoop(loop);
                     ended.complete(null);
                     if (failure == null) {

@@ -1,6 +1,6 @@
 /**
- * Helpers for asynchronous code in adapters and guards: describing a failure, logging it, computing the backoff of a
- * retry, and sharing a future.
+ * Helpers for asynchronous code in adapters and guards: describing a failure, logging it, and computing the backoff of
+ * a retry.
  */
 @NullMarked
 package io.mandate.election.spi.retry;

@@ -6,7 +6,7 @@ import io.mandate.election.Election;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.EmulatedLeases;
-import io.mandate.testkit.InMemoryCasStore;
+import io.mandate.testkit.internal.tools.InMemoryCasStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

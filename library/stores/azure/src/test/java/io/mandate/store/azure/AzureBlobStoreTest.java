@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
-import io.mandate.testkit.Answers;
+import io.mandate.testkit.internal.tools.Answers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.mandate.store.cassandra;
 import com.datastax.oss.driver.api.core.auth.AuthenticationException;
 import com.datastax.oss.driver.api.core.auth.PlainTextAuthProviderBase;
 import com.datastax.oss.driver.api.core.metadata.EndPoint;
-import io.mandate.election.spi.SecretFile;
+import io.mandate.election.internal.shared.integration.SecretFile;
 import io.mandate.election.store.StoreException;
 import java.nio.file.Path;
 

@@ -2,7 +2,7 @@ package io.mandate.store.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.testkit.ElectionFailoverConformance;
+import io.mandate.testkit.internal.tools.ElectionFailoverConformance;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;

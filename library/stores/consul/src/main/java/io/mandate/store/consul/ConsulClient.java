@@ -1,6 +1,6 @@
 package io.mandate.store.consul;
 
-import io.mandate.election.spi.SecretFile;
+import io.mandate.election.internal.shared.integration.SecretFile;
 import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.support.HttpRequests;

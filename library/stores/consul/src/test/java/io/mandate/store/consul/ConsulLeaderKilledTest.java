@@ -2,7 +2,7 @@ package io.mandate.store.consul;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.fixtures.ConsulCluster;
-import io.mandate.testkit.ElectionFailoverConformance;
+import io.mandate.testkit.internal.tools.ElectionFailoverConformance;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;

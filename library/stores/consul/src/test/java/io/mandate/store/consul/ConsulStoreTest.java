@@ -11,7 +11,7 @@ import io.mandate.election.store.StoreException;
 import io.mandate.fixtures.ConsulCluster;
 import io.mandate.fixtures.http.ScriptedServer;
 import io.mandate.store.support.Json;
-import io.mandate.testkit.Answers;
+import io.mandate.testkit.internal.tools.Answers;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -9,7 +9,7 @@ import io.mandate.election.store.records.CasStore.VersionedRecord;
 import io.mandate.store.aws.AwsClient;
 import io.mandate.store.aws.AwsFailures;
 import io.mandate.store.aws.AwsRequests;
-import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

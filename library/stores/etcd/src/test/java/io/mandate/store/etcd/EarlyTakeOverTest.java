@@ -8,7 +8,7 @@ import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.LeaseTimeToLiveRequest;
-import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,8 +4,8 @@ import static io.mandate.testkit.Eventually.eventually;
 
 import io.mandate.election.store.StoreException;
 import io.mandate.fixtures.ExternalTool;
-import io.mandate.testkit.Answers;
 import io.mandate.testkit.StoreProcess;
+import io.mandate.testkit.internal.tools.Answers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

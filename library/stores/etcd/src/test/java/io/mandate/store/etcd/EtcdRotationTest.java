@@ -13,7 +13,7 @@ import io.mandate.etcdapi.AuthUserChangePasswordRequest;
 import io.mandate.etcdapi.AuthUserGrantRoleRequest;
 import io.mandate.server.tls.CertifiedKey;
 import io.mandate.store.etcd.internal.Endpoint;
-import io.mandate.testkit.Answers;
+import io.mandate.testkit.internal.tools.Answers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -17,7 +17,7 @@ import io.mandate.etcdapi.RangeResponse;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
-import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -6,7 +6,7 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.jdbc.GuardFunctions;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.testkit.GuardConformance;
-import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy;
 import java.io.IOException;
 import java.net.URI;
 import java.sql.Connection;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
-import io.mandate.election.spi.Snapshots;
+import io.mandate.election.internal.shared.integration.Snapshots;
 import io.mandate.election.store.LeaseStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

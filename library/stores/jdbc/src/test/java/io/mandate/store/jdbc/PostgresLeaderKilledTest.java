@@ -3,7 +3,7 @@ package io.mandate.store.jdbc;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
 import io.mandate.fixtures.PostgresReplicas;
-import io.mandate.testkit.ElectionFailoverConformance;
+import io.mandate.testkit.internal.tools.ElectionFailoverConformance;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

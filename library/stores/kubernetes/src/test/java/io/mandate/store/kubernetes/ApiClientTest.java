@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.store.StoreException;
 import io.mandate.fixtures.http.ScriptedServer;
-import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;

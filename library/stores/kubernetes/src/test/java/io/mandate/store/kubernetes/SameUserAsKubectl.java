@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.fixtures.KubeApiServer;
 import io.mandate.store.support.Json;
-import io.mandate.testkit.LossyProxy;
 import io.mandate.testkit.StoreProcess;
+import io.mandate.testkit.internal.LossyProxy;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

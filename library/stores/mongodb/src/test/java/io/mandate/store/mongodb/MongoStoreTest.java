@@ -12,7 +12,7 @@ import com.mongodb.spi.dns.DnsClient;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasStore;
-import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.mandate.store.mongodb;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.EmulatedLeases;
-import io.mandate.testkit.ElectionFailoverConformance;
+import io.mandate.testkit.internal.tools.ElectionFailoverConformance;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

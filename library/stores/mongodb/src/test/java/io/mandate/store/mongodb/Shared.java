@@ -4,7 +4,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.fixtures.MongoReplicaSet;
-import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

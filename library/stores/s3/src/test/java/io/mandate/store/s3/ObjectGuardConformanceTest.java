@@ -8,7 +8,7 @@ import io.mandate.election.guard.http.Content;
 import io.mandate.election.guard.http.ObjectDraft;
 import io.mandate.election.guard.http.ObjectGuard;
 import io.mandate.testkit.GuardConformance;
-import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.mandate.store.zookeeper;
 
-import io.mandate.election.spi.SecretFile;
+import io.mandate.election.internal.shared.integration.SecretFile;
 import io.mandate.election.store.StoreException;
 import java.nio.file.Path;
 import java.util.List;

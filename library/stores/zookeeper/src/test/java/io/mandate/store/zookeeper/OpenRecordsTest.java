@@ -11,7 +11,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.testkit.Answers;
+import io.mandate.testkit.internal.tools.Answers;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.mandate.store.zookeeper;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.fixtures.Ensemble;
-import io.mandate.testkit.ElectionFailoverConformance;
+import io.mandate.testkit.internal.tools.ElectionFailoverConformance;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mandate.election.Leadership;
 import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.StoreException;
-import io.mandate.testkit.InMemoryCasStore;
+import io.mandate.testkit.internal.tools.InMemoryCasStore;
 import io.mandate.testkit.time.VirtualExecutor;
 import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.testkit.InMemoryCasStore;
 import io.mandate.testkit.StoreConformance;
+import io.mandate.testkit.internal.tools.InMemoryCasStore;
 import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;

@@ -10,7 +10,7 @@ import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
-import io.mandate.testkit.InMemoryCasStore.Traffic;
+import io.mandate.testkit.internal.tools.InMemoryCasStore.Traffic;
 import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.mandate.election.store.records;
 
 import io.mandate.testkit.CasStoreConformance;
-import io.mandate.testkit.InMemoryCasStore;
+import io.mandate.testkit.internal.tools.InMemoryCasStore;
 import java.util.concurrent.ForkJoinPool;
 
 class InMemoryCasStoreConformanceTest extends CasStoreConformance {

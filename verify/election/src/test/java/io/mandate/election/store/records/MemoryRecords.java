@@ -1,7 +1,7 @@
 package io.mandate.election.store.records;
 
 import io.mandate.election.store.Watch;
-import io.mandate.testkit.InMemoryCasStore;
+import io.mandate.testkit.internal.tools.InMemoryCasStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

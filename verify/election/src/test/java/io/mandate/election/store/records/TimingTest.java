@@ -6,7 +6,7 @@ import io.mandate.election.Leadership;
 import io.mandate.election.Term;
 import io.mandate.election.internal.stores.requests.Lanes;
 import io.mandate.election.store.CasResult;
-import io.mandate.testkit.InMemoryCasStore;
+import io.mandate.testkit.internal.tools.InMemoryCasStore;
 import io.mandate.testkit.time.VirtualExecutor;
 import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;

@@ -11,7 +11,7 @@ import io.mandate.election.internal.elections.origin.StorePair;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.testkit.ForwardingStore;
+import io.mandate.testkit.internal.tools.ForwardingStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

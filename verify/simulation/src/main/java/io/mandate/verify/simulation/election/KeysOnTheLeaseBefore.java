@@ -2,7 +2,7 @@ package io.mandate.verify.simulation.election;
 
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.testkit.ForwardingStore;
+import io.mandate.testkit.internal.tools.ForwardingStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -3,7 +3,7 @@ package io.mandate.verify.simulation.election;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.testkit.ForwardingStore;
+import io.mandate.testkit.internal.tools.ForwardingStore;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

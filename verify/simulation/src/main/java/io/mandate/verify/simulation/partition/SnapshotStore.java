@@ -2,7 +2,7 @@ package io.mandate.verify.simulation.partition;
 
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.testkit.ForwardingStore;
+import io.mandate.testkit.internal.tools.ForwardingStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

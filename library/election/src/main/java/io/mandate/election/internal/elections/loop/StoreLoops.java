@@ -103,7 +103,7 @@ final class StoreLoops {
      */
     synchronized StoreLoop use(LeaseStore store, SessionOptions options, long seed) {
         requireOpen();
-        Shared shared = loops.computeIfAbsent(key(store, options), unused -> {
+        Shared shared = loops.computeIfAbsent(key(store, options), _ -> {
             StoreLoop loop = new StoreLoop(
                     store, options, factory.open("mandate-loop-" + ++opened), seed, monitors, marks.get());
             running.add(loop);

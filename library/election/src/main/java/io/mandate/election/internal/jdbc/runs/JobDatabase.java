@@ -3,7 +3,7 @@ package io.mandate.election.internal.jdbc.runs;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedResource;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.sql.Recent;
-import io.mandate.election.spi.jdbc.Callers;
+import io.mandate.election.internal.shared.Callers;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.util.BitSet;
 import java.util.function.Supplier;

@@ -15,7 +15,7 @@ import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
 import io.mandate.election.internal.jdbc.writes.CommitTrap;
 import io.mandate.election.internal.jdbc.writes.WriteProbe;
-import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;

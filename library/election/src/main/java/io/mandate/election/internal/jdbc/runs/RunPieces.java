@@ -6,7 +6,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.OutsideEffects;
 import io.mandate.election.internal.RunSignals;
-import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.spi.retry.LogText;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;

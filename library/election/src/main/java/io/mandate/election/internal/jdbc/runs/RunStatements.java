@@ -10,7 +10,7 @@ import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.writes.CommitTrap;
 import io.mandate.election.internal.jdbc.writes.WriteProbe;
-import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.internal.shared.CallerWarning;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,7 +2,7 @@ package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.Term;
 import io.mandate.election.internal.TermAccess;
-import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -9,7 +9,7 @@ import io.mandate.election.internal.jdbc.pools.PoolEviction;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.Reconnection;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
-import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -122,9 +122,7 @@ public final class Undone {
     private static Optional<Duration> longestRun(JobRecord job) {
         List<JobRun> whole = successesAtOnce(job).toList();
         boolean spansDays = whole.size() > 2
-                && Duration.between(
-                                        whole.getLast().began(),
-                                        whole.get(0).began())
+                && Duration.between(whole.getLast().began(), whole.get(0).began())
                                 .compareTo(OUTLIER_SPAN)
                         > 0;
         return whole.stream()

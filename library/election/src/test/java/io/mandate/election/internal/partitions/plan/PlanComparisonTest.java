@@ -111,7 +111,7 @@ class PlanComparisonTest {
         long[] nanos = new long[WARM_CALLS + 1];
         for (int i = 0; i < nanos.length; i++) {
             long begin = System.nanoTime();
-            T unused = call.get();
+            var _ = call.get();
             nanos[i] = System.nanoTime() - begin;
         }
         double first = nanos[0] / 1e6;

@@ -1,8 +1,8 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.job.SessionGuard;
-import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.AsyncCalls;

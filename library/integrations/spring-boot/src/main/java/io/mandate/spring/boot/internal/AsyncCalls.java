@@ -1,8 +1,8 @@
 package io.mandate.spring.boot.internal;
 
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.SessionGuard;
-import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.spring.boot.internal.calls.KeptRun;
 import io.mandate.spring.boot.internal.calls.TermScope;

@@ -1,7 +1,7 @@
 package io.mandate.spring.boot.internal;
 
-import io.mandate.election.spi.Snapshots;
-import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.internal.shared.CallerWarning;
+import io.mandate.election.internal.shared.integration.Snapshots;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicLong;

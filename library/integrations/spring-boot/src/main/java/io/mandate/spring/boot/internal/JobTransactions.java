@@ -1,9 +1,9 @@
 package io.mandate.spring.boot.internal;
 
 import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.Pieces;
-import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.internal.jpa.HibernateTenants;
 import java.lang.reflect.Method;

@@ -4,8 +4,8 @@ import static io.mandate.testkit.Eventually.holdsWithin;
 
 import io.mandate.fixtures.PostgresReplicas;
 import io.mandate.fixtures.ServedStore;
-import io.mandate.testkit.LossyProxy;
-import io.mandate.testkit.LossyProxy.Side;
+import io.mandate.testkit.internal.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy.Side;
 import io.mandate.verify.nemesis.worker.Ledgers;
 import io.mandate.verify.nemesis.worker.Worker;
 import java.sql.Connection;

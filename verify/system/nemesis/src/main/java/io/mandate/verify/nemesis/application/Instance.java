@@ -2,7 +2,7 @@ package io.mandate.verify.nemesis.application;
 
 import io.mandate.fixtures.PostgresReplicas;
 import io.mandate.fixtures.ServedStore;
-import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.internal.LossyProxy;
 import io.mandate.verify.nemesis.rig.Programs;
 import io.mandate.verify.nemesis.rig.WallClock;
 import io.mandate.verify.nemesis.worker.Ledgers;

@@ -69,7 +69,7 @@ final class FirstWriters {
         FirstWriters writers = QUEUES.computeIfAbsent(key, first -> new FirstWriters());
         if (!writers.isCommitted && !writers.isCreator()) {
             try {
-                boolean unused = writers.queue.tryLock(table.timeout().toNanos(), TimeUnit.NANOSECONDS);
+                var _ = writers.queue.tryLock(table.timeout().toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }

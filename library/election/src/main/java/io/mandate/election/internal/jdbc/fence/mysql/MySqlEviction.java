@@ -2,7 +2,6 @@ package io.mandate.election.internal.jdbc.fence.mysql;
 
 import io.mandate.election.Term;
 import io.mandate.election.internal.jdbc.fence.Eviction;
-import io.mandate.election.internal.jdbc.fence.FenceRow;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.HolderRow;
 import io.mandate.election.internal.jdbc.sql.Dialect;
@@ -158,7 +157,7 @@ public final class MySqlEviction {
      */
     private static boolean isFree(FenceTable table) {
         try {
-            FenceRow unused = table.of(HolderRow.name(table.resource())).read(" FOR UPDATE NOWAIT");
+            var _ = table.of(HolderRow.name(table.resource())).read(" FOR UPDATE NOWAIT");
             return true;
         } catch (SQLException held) {
             return false;

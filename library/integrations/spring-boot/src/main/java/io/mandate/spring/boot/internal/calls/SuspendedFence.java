@@ -2,9 +2,9 @@ package io.mandate.spring.boot.internal.calls;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
+import io.mandate.election.internal.shared.CallerWarning;
+import io.mandate.election.internal.shared.Callers;
 import io.mandate.election.job.Unguarded;
-import io.mandate.election.spi.jdbc.CallerWarning;
-import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;

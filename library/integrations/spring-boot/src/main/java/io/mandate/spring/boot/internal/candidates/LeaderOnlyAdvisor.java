@@ -1,8 +1,8 @@
 package io.mandate.spring.boot.internal.candidates;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.spi.FrameworkJobs;
-import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.LeaderOnly;
 import io.mandate.spring.boot.LeadershipLostEvent;
 import io.mandate.spring.boot.NotLeaderException;

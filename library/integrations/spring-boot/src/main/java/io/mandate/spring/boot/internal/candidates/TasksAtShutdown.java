@@ -1,7 +1,7 @@
 package io.mandate.spring.boot.internal.candidates;
 
 import io.mandate.election.Election;
-import io.mandate.election.spi.ElectionShutdown;
+import io.mandate.election.internal.shared.integration.ElectionShutdown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.mandate.spring.boot.internal.jpa;
 
-import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.internal.shared.CallerWarning;
 import jakarta.persistence.EntityListeners;
 import jakarta.persistence.PostLoad;
 import jakarta.persistence.SecondaryTable;

@@ -1,6 +1,6 @@
 package io.mandate.spring.boot.internal.jpa;
 
-import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.internal.shared.CallerWarning;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;

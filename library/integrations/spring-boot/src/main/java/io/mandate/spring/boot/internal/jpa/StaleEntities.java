@@ -1,6 +1,6 @@
 package io.mandate.spring.boot.internal.jpa;
 
-import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.internal.shared.CallerWarning;
 
 /**
  * Holds the warning that is logged when JPA entities were loaded before a guard's fence and cannot be refreshed, so

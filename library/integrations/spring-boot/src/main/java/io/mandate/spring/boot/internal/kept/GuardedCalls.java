@@ -1,9 +1,9 @@
 package io.mandate.spring.boot.internal.kept;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.FrameworkJobs;
-import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.internal.AsyncCalls;
 import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;
 import io.mandate.spring.boot.internal.calls.Coroutines;

@@ -1,9 +1,9 @@
 package io.mandate.spring.boot.internal.sessions;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.job.Unguarded;
-import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.shedlock.MandateLockProvider;
 import java.lang.reflect.Field;

@@ -1,4 +1,4 @@
-package io.mandate.election.spi;
+package io.mandate.election.internal.shared.integration;
 
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
@@ -14,8 +14,6 @@ import org.slf4j.LoggerFactory;
  * Reads passwords or tokens from a file that may be replaced while the process runs. The file is in UTF-8, with or
  * without a byte order mark, and has at most {@value #BYTES_MAX} bytes. No message shows the content of the file. This
  * class is thread-safe.
- *
- * @apiNote For integrations.
  */
 public final class SecretFile {
     /** The maximum size of the file, in bytes. */

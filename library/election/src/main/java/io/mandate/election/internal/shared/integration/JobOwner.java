@@ -1,4 +1,4 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.shared.integration;
 
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.jdbc.JdbcGuard;
@@ -10,21 +10,13 @@ import java.util.Set;
 
 /**
  * The election in which an exactly-once job has last committed. This class is for integrations, which refuse to start
- * the job in another election, as {@link JdbcJob} does. It is immutable.
- *
- * @apiNote For integrations.
+ * the job in another election, as {@code JdbcJob} does. It is immutable.
  */
-public final class JobOwner {
-    final ElectionCheck check;
-
-    private JobOwner(ElectionCheck check) {
-        this.check = check;
-    }
-
+public record JobOwner(ElectionCheck check) {
     /**
      * Reads the owner from the job's database, and blocks meanwhile. If that fails, the owner is unknown.
      *
-     * @param guard made by {@link GuardedRuns#guardOf}
+     * @param guard made by {@code GuardedRuns.guardOf}
      */
     public static JobOwner read(String job, JdbcGuard guard) {
         try {

@@ -1,4 +1,4 @@
-package io.mandate.election.spi;
+package io.mandate.election.internal.shared.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.mandate.testkit;
+package io.mandate.testkit.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

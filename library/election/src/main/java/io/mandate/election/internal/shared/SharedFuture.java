@@ -1,4 +1,4 @@
-package io.mandate.election.spi.retry;
+package io.mandate.election.internal.shared;
 
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Shows one future to many callers. Each gets a view of its own, which it may cancel or give a timeout without effect
  * on the others. Unlike {@link CompletableFuture#copy}, a view for which nobody waits is not retained, so a loop may
  * ask for one in each turn. This class is thread-safe.
- *
- * @apiNote For integrations.
  */
 public final class SharedFuture<T extends @Nullable Object> {
     private static final int SWEEP_AT_MIN = 256;

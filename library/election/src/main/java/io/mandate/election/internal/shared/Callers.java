@@ -1,13 +1,9 @@
-package io.mandate.election.spi.jdbc;
+package io.mandate.election.internal.shared;
 
 import java.lang.StackWalker.StackFrame;
 import java.util.regex.Pattern;
 
-/**
- * Finds out from the current thread's stack which code uses a database.
- *
- * @apiNote For integrations.
- */
+/** Finds out from the current thread's stack which code uses a database. */
 public final class Callers {
     private static final Pattern LIBRARY = Pattern.compile("(java|jdk|sun|kotlinx?|reactor|io\\.mandate|io\\.micrometer"
             + "|com\\.(sun|zaxxer|p6spy|querydsl)|net\\.ttddyy"

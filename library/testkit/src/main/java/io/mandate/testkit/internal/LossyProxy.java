@@ -1,4 +1,4 @@
-package io.mandate.testkit;
+package io.mandate.testkit.internal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  *     store = MyStore.connect(proxy.address());
  * }
  * }</pre>
- *
- * @apiNote For integrations.
  */
 public final class LossyProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 65_536;

@@ -1,10 +1,11 @@
-package io.mandate.election.spi;
+package io.mandate.election.internal.shared.integration;
 
 import io.mandate.election.Election;
 import io.mandate.election.internal.elections.candidate.ElectionDriver;
 import io.mandate.election.internal.elections.candidate.TaskDrain;
 import io.mandate.election.internal.elections.candidate.TaskDrain.Prolonged;
 import io.mandate.election.internal.elections.runtime.ElectionAccess;
+import io.mandate.election.spi.FrameworkJobs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,8 +18,6 @@ import java.util.function.Function;
  * the framework has given up on its executors too. This class is thread-safe.
  *
  * <p>Its futures may complete on the thread that renews leases, so wait for them, and attach no work to them.
- *
- * @apiNote For integrations.
  */
 public final class ElectionShutdown {
     /** One candidate of the election, which has further ones for its spread jobs and partitions. */

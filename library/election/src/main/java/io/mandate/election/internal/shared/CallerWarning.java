@@ -1,4 +1,4 @@
-package io.mandate.election.spi.jdbc;
+package io.mandate.election.internal.shared;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -6,8 +6,6 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A warning about the application's code, which is logged once for each place in that code. This class is thread-safe.
- *
- * @apiNote For integrations.
  */
 public final class CallerWarning {
     /** The limit of places that are remembered. Further places are not logged. */

@@ -1,10 +1,12 @@
-package io.mandate.testkit;
+package io.mandate.testkit.internal.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Election;
 import io.mandate.election.Term;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.testkit.Eventually;
+import io.mandate.testkit.FailoverConformance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +30,6 @@ import org.junit.jupiter.api.Timeout;
  * <p>The test is tagged {@code long}, because each round takes several seconds. The system property {@value #ROUNDS}
  * sets the number of rounds, which is 3 by default. For each round and for all rounds together, the test prints a
  * Markdown table row with the median and the worst time from the kill to the elections' next leaders.
- *
- * @apiNote For integrations.
  */
 public abstract class ElectionFailoverConformance extends FailoverConformance {
     private static final String ROUNDS = "failover.rounds";

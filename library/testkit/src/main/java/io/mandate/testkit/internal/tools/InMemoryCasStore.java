@@ -1,4 +1,4 @@
-package io.mandate.testkit;
+package io.mandate.testkit.internal.tools;
 
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
@@ -24,8 +24,6 @@ import java.util.stream.Collectors;
  * LeaseStore one = new EmulatedLeases(records.connect());
  * LeaseStore other = new EmulatedLeases(records.connect());
  * }</pre>
- *
- * @apiNote For integrations.
  */
 public class InMemoryCasStore implements CasStore {
     private static final CasGuarantees GUARANTEES =

@@ -1,4 +1,4 @@
-package io.mandate.election.spi;
+package io.mandate.election.internal.shared.integration;
 
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
@@ -9,8 +9,6 @@ import java.sql.SQLException;
 /**
  * Finds out whether a JDBC transaction at REPEATABLE READ may be reading from a snapshot that it took earlier, and so
  * may miss later commits. It does not report transactions at other levels, including SERIALIZABLE.
- *
- * @apiNote For integrations.
  */
 public final class Snapshots {
     private Snapshots() {}

@@ -1,18 +1,15 @@
-package io.mandate.testkit;
+package io.mandate.testkit.internal.tools;
 
 import static io.mandate.testkit.Eventually.eventually;
 
 import io.mandate.election.store.StoreException;
+import io.mandate.testkit.Eventually;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/**
- * Retries requests to a store whose servers a test kills and restarts.
- *
- * @apiNote For integrations.
- */
+/** Retries requests to a store whose servers a test kills and restarts. */
 public final class Answers {
     private Answers() {}
 

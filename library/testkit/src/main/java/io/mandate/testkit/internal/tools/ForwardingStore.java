@@ -1,4 +1,4 @@
-package io.mandate.testkit;
+package io.mandate.testkit.internal.tools;
 
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
@@ -16,8 +16,6 @@ import java.util.concurrent.CompletionStage;
  * methods such as {@code readAll} keep their default implementations, which call the single-key methods of this class.
  *
  * <p>This class is as thread-safe as the store that it wraps.
- *
- * @apiNote For applications.
  */
 public class ForwardingStore implements LeaseStore {
     /** The store to which requests are forwarded. */

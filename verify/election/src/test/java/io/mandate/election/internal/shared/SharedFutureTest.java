@@ -1,4 +1,4 @@
-package io.mandate.election.spi.retry;
+package io.mandate.election.internal.shared;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
