@@ -57,7 +57,7 @@ public record AuthOptions(
          */
         public Optional<String> fault() {
             try {
-                JwtKeys unused = new JwtKeys(this);
+                JwtKeys _ = new JwtKeys(this);
                 return Optional.empty();
             } catch (IllegalArgumentException unusable) {
                 return Optional.of(String.valueOf(unusable.getMessage()));

@@ -98,7 +98,7 @@ final class SteadyLoad implements AutoCloseable {
             }
             node = (node + 1) % cluster.size();
             if (!stopping) {
-                var unused = timer.schedule(this::next, PAUSE_AFTER_ERROR_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = timer.schedule(this::next, PAUSE_AFTER_ERROR_MILLIS, TimeUnit.MILLISECONDS);
             }
         }
 

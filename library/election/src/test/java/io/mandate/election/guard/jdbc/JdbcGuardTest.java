@@ -198,13 +198,11 @@ class JdbcGuardTest {
         AtomicInteger runs = new AtomicInteger();
         guard("invoices").update(TERM, connection -> {
             effect(connection, "invoices");
-            switch (runs.incrementAndGet()) {
+            return switch (runs.incrementAndGet()) {
                 case 1 -> throw new SQLException("serialization", "40001");
                 case 2 -> throw new IllegalStateException(new SQLException("deadlock", "40P01"));
-                default -> {
-                    return 1;
-                }
-            }
+                default -> 1;
+            };
         });
         assertThat(runs).hasValue(3);
         assertThat(effects()).isOne();

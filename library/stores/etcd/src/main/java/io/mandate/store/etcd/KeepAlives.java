@@ -156,7 +156,7 @@ final class KeepAlives implements AutoCloseable {
         }
 
         void send(long leaseId, Renewal renewal) {
-            waiting.computeIfAbsent(leaseId, unused -> new ArrayDeque<>()).add(renewal);
+            waiting.computeIfAbsent(leaseId, _ -> new ArrayDeque<>()).add(renewal);
             awaited++;
             renewal.answer.whenComplete((seconds, failure) -> events.handle(() -> {
                 awaited--;

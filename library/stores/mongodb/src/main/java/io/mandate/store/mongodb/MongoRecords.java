@@ -116,7 +116,7 @@ final class MongoRecords implements CasStore, RequestTimeout.Owner {
             records.withReadConcern(ReadConcern.LINEARIZABLE)
                     .find(first, filter)
                     .projection(Projections.include("_id"))
-                    .forEach(unused -> {});
+                    .forEach(_ -> {});
             second.advanceClusterTime(first.getClusterTime());
             second.advanceOperationTime(Objects.requireNonNull(first.getOperationTime(), "the time of a read"));
             return records.withReadConcern(ReadConcern.MAJORITY)

@@ -45,7 +45,7 @@ class SmallWritesTest {
     void smallBuffersFillTheConnectionAsLargeOnesDo() {
         int bytesMax = channel.config().getWriteBufferHighWaterMark() + SmallWrites.WAITING_BYTES_MAX;
         for (int bytes = 0; bytes < bytesMax; bytes += 100) {
-            var unused = channel.write(Unpooled.wrappedBuffer(new byte[100]));
+            var _ = channel.write(Unpooled.wrappedBuffer(new byte[100]));
         }
         assertThat(channel.isWritable()).isFalse();
         channel.finishAndReleaseAll();

@@ -38,7 +38,7 @@ public final class Branch {
 
     /** The arguments are the branch's number, and the address of the store that has the locks. */
     public static void main(String[] arguments) {
-        var unused = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(Branch::halt);
+        var _ = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(Branch::halt);
         try {
             Branch branch = new Branch(Integer.parseInt(arguments[0]), Stores.open(arguments[1]));
             BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -58,7 +58,7 @@ public final class TransitFixture {
                 LocalCluster targetNode = LocalCluster.ofOne(scratch.resolve("target"));
                 ElectionRuntime runtime = ElectionRuntime.create()) {
             LeaseStore source = sourceNode.store(LocalCluster.ONLY);
-            var unused = tryLock(source, RUNNING).orElseThrow();
+            var _ = tryLock(source, RUNNING).orElseThrow();
             tryLock(source, FINISHED).orElseThrow().unlock();
 
             ElectionMove move = move(source, targetNode.store(LocalCluster.ONLY), runtime);

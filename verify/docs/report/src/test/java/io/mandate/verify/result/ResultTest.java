@@ -28,14 +28,14 @@ class ResultTest {
 
     @Test
     void aSliceRunsUntilItHasFinishedOnce(@TempDir Path directory) throws IOException {
-        assertThatThrownBy(() -> Result.once(directory, (result, unused) -> {
+        assertThatThrownBy(() -> Result.once(directory, (result, _) -> {
                     result.add("writes", 1);
                     throw new IOException("interrupted");
                 }))
                 .hasMessage("interrupted");
-        Result.once(directory, (result, unused) -> result.add("writes", 2).add("writes", 3));
+        Result.once(directory, (result, _) -> result.add("writes", 2).add("writes", 3));
 
-        Result kept = Result.once(directory, (result, unused) -> result.add("writes", 100));
+        Result kept = Result.once(directory, (result, _) -> result.add("writes", 100));
 
         assertThat(kept.sum("writes")).isEqualTo(5);
     }
@@ -44,7 +44,7 @@ class ResultTest {
     void aResultOfAnotherStateIsRefused(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve(Result.FILE), "state 0123456789ab\n");
 
-        assertThatThrownBy(() -> Result.once(directory, (result, unused) -> result.add("writes", 1)))
+        assertThatThrownBy(() -> Result.once(directory, (result, _) -> result.add("writes", 1)))
                 .hasMessageContainingAll("of state 0123456789ab", "delete that directory");
     }
 }

@@ -250,7 +250,7 @@ public final class ComparedServer implements Step.Handler<CompletableFuture<Step
 
     private void pollCount(Step.AwaitCount step, CompletableFuture<StepAnswer> reached) {
         Message request = step.range().toBuilder().setCountOnly(true).build();
-        var unused = startCall(UnaryCall.RANGE, request, true).answer.thenAccept(answer -> {
+        var _ = startCall(UnaryCall.RANGE, request, true).answer.thenAccept(answer -> {
             long count = answer.message(RangeResponse.class)
                     .map(RangeResponse::getCount)
                     .orElse(step.count());

@@ -81,7 +81,7 @@ public final class Clusters {
         for (long seed : seeds.all()) {
             try (FileChannel file = lockFile(subject, seed)) {
                 // Closing the file releases the lock.
-                FileLock unused = file.lock();
+                FileLock _ = file.lock();
                 Result result = once(subject, seed);
                 print(subject, seed, result);
                 all.add(result);
