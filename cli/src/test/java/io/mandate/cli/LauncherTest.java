@@ -332,12 +332,33 @@ class LauncherTest {
                 .containsExactly("<-XX:AOTCache", "<get>", "<server>", "<put>", "<del>", "<cas>");
     }
 
+    /** The JVM would not start, because the cache's objects must fit into the old generation of the initial heap. */
+    @ParameterizedTest
+    @MethodSource("shells")
+    void aNodeWithATinyInitialHeapGetsNoCache(String shell) throws Exception {
+        ShellScript.Outcome outcome = run("""
+                $1 dist/mandate prepare
+                for heap in -Xms8m -Xms15M -Xms8192k -XX:InitialHeapSize=12582912 -Xms16m -Xms1g '-Xms8m -Xms64m'; do
+                    printf '%s ' "$heap"
+                    MANDATE_JAVA_OPTS="$heap -Xmx128m" $1 dist/mandate server | grep -c '^<-XX:AOTCache=' || true
+                done
+                """, shell);
+        assertThat(outcome.lines())
+                .containsExactly(
+                        "-Xms8m 0",
+                        "-Xms15M 0",
+                        "-Xms8192k 0",
+                        "-XX:InitialHeapSize=12582912 0",
+                        "-Xms16m 1",
+                        "-Xms1g 1",
+                        "-Xms8m -Xms64m 1");
+    }
+
     /** With the real JVM, and the distribution that the build has prepared. */
     @ParameterizedTest
     @ValueSource(strings = {"get", "server"})
     void theJvmTakesItsClassesFromTheCache(String command) throws Exception {
-        environment =
-                Map.of("JAVA_HOME", System.getProperty("java.home"), "MANDATE_JAVA_OPTS", "-verbose:class");
+        environment = Map.of("JAVA_HOME", System.getProperty("java.home"), "MANDATE_JAVA_OPTS", "-verbose:class");
         ShellScript.Outcome outcome = run(
                 "\"$1\"/mandate-*/mandate-*/mandate $2 --version",
                 Path.of("target").toAbsolutePath().toString(),
