@@ -39,7 +39,9 @@ final class CompletionCommand implements Runnable {
         CommandLine root = spec.root().commandLine();
         offerValues(root);
         PrintWriter out = spec.commandLine().getOut();
-        out.print(AutoComplete.bash(root.getCommandName(), root));
+        // With that option, zsh would no longer complete the arguments of any alias of the user.
+        out.print(
+                AutoComplete.bash(root.getCommandName(), root).replaceFirst(" *#.*\n *setopt COMPLETE_ALIASES\n", ""));
         out.flush();
     }
 

@@ -55,6 +55,18 @@ class CompletionTest {
     }
 
     @Test
+    @Tag("servers")
+    void theOptionsOfZshStayAsTheyAre() throws Exception {
+        ExternalTool.ZSH.path();
+        Files.write(directory.resolve("script"), Outcome.of("completion", "zsh").out());
+        ShellScript.Outcome changed = ShellScript.run(directory, Map.of("HOME", directory.toString()), """
+                zsh -fc 'autoload compinit; compinit -uD; setopt >before; source ./script; setopt >after'
+                diff before after
+                """);
+        assertThat(changed.exitCode()).as(changed.out() + changed.err()).isZero();
+    }
+
+    @Test
     void anotherShellGetsNoScript() {
         Outcome refused = Outcome.of("completion", "fish");
         assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
