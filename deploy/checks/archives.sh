@@ -23,6 +23,8 @@ ok "the .deb has their jars, manual pages and completions"
 expect "mandoc finds no error" "" \
     "$(mandoc -T lint -W error "$unpacked"/share/man/man1/*.1 | grep -vE 'mso|LINKSTYLE' || true)"
 mandoc -T ascii -O width=1000 "$unpacked"/share/man/man1/*.1 | sed 's/.\x08//g' >"$scratch/pages"
+# In ASCII, a dash looks like the two hyphens that it has replaced.
+expect "no page has a dash for --" "" "$(grep -F '\(em' "$unpacked"/share/man/man1/*.1 || true)"
 # shellcheck disable=SC2016 # a text of the help
 for text in 'mandate lease grant [' '--timeout=DURATION' '(default: 5s)' ' $MANDATE_STORE' "'run' and 'lock' end with" \
     '[--user=NAME[:PASSWORD]]' "Mandate $version"; do

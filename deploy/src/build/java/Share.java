@@ -58,8 +58,9 @@ final class Share {
         spec.usageMessage().footerHeading("Notes").width(10_000);
         StringWriter page = new StringWriter();
         ManPageGenerator.writeSingleManPage(new PrintWriter(page), spec);
-        // AsciiDoc would take the brackets of a label such as NAME[:PASSWORD] for attributes of what follows.
-        String source = page.toString().replace("]_", "{endsb}_");
+        // AsciiDoc would take the brackets of a label such as NAME[:PASSWORD] for attributes of what follows, and the
+        // "--" of an example for a dash.
+        String source = page.toString().replace("]_", "{endsb}_").replace(" -- ", " \\-- ");
         write(directory.resolve(spec.qualifiedName("-") + ".1"), asciidoctor.convert(source, options));
         for (CommandLine below : command.getSubcommands().values()) {
             writePages(below, directory, asciidoctor, options);
