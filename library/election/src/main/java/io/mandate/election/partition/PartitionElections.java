@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
@@ -45,6 +46,7 @@ final class PartitionElections {
     private final PartitionMembershipOptions options;
     private final PartitionCampaigns campaigns;
     private final WorkThreads threads;
+    private final Executor callbacks;
     private final Scheduler loop;
     private final Function<String, ElectionBuilder> builders;
     private final Listener listener;
@@ -64,6 +66,7 @@ final class PartitionElections {
             PartitionMembershipOptions options,
             PartitionCampaigns campaigns,
             WorkThreads threads,
+            Executor callbacks,
             Scheduler loop,
             Function<String, ElectionBuilder> builders,
             Listener listener,
@@ -73,6 +76,7 @@ final class PartitionElections {
         this.options = options;
         this.campaigns = campaigns;
         this.threads = threads;
+        this.callbacks = callbacks;
         this.loop = loop;
         this.builders = builders;
         this.listener = listener;
@@ -135,7 +139,7 @@ final class PartitionElections {
     /** Tells the work for which partitions this member is the standby. The calls run on the executor, one at a time. */
     void standBy(List<Integer> partitions) {
         standbyCalls = standbyCalls
-                .thenRunAsync(() -> campaigns.standBy(partitions), options.executor())
+                .thenRunAsync(() -> campaigns.standBy(partitions), callbacks)
                 .exceptionally(failure -> {
                     LOG.error(
                             "standby-callback-failed workload={}",

@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ public final class PartitionMembership implements AutoCloseable {
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
     private final SharedFuture<Void> joinedShown = new SharedFuture<>(joined);
     private final WorkThreads threads;
+    private final Executor callbacks;
     private final CompletableFuture<Void> closed;
     private boolean leaving;
 
@@ -67,6 +69,7 @@ public final class PartitionMembership implements AutoCloseable {
         this.options = options;
         this.keys = options.keys();
         this.threads = new WorkThreads("workload " + keys.workload());
+        this.callbacks = options.runtime().userCode(options.executor());
         this.closed = threads.afterWork();
         this.reader = new WorkloadReader(store, keys);
         this.errors = new MemberErrors(keys.workload(), options.member());
@@ -84,6 +87,7 @@ public final class PartitionMembership implements AutoCloseable {
                 options,
                 campaigns,
                 threads,
+                callbacks,
                 loop,
                 election -> options.election(store, runtime, election),
                 (partition, early) -> on(new MembershipEvent.PartitionReleased(partition, early)),
@@ -167,8 +171,8 @@ public final class PartitionMembership implements AutoCloseable {
             refuse(workload.plan().get().partitions());
         } else {
             on(new MembershipEvent.WorkloadRead(attempt, workload.view(options.partitions())));
-            if (registration.isRegistered()) {
-                joined.completeAsync(() -> null, options.executor());
+            if (registration.isRegistered() && !joined.isDone()) {
+                joined.completeAsync(() -> null, callbacks);
             }
         }
     }
@@ -181,7 +185,7 @@ public final class PartitionMembership implements AutoCloseable {
                 LogText.word(keys.workload()),
                 LogText.word(options.member()),
                 LogText.escaped(why));
-        options.executor().execute(() -> joined.completeExceptionally(new IllegalStateException(why)));
+        callbacks.execute(() -> joined.completeExceptionally(new IllegalStateException(why)));
         closeAsync();
     }
 
@@ -225,7 +229,7 @@ public final class PartitionMembership implements AutoCloseable {
     private void end() {
         LOG.info("member-left workload={} member={}", LogText.word(keys.workload()), LogText.word(options.member()));
         options.runtime().endLoop(loop);
-        options.executor().execute(() -> {
+        callbacks.execute(() -> {
             joined.completeExceptionally(new CancellationException("the member left before it had joined"));
             options.runtime().remove(participant);
             closed.complete(null);

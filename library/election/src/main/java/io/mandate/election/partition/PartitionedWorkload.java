@@ -203,7 +203,7 @@ public final class PartitionedWorkload {
 
     /**
      * Sets the executor that runs the work and the callbacks; by default they run on threads of the runtime. An
-     * executor of virtual threads is suitable.
+     * executor of virtual threads is suitable. A task that the executor rejects runs on a thread of the runtime.
      */
     public PartitionedWorkload executor(Executor executor) {
         this.executor = Objects.requireNonNull(executor, "executor");

@@ -167,9 +167,10 @@ public final class RuntimeDriver {
      * @param chosen null if the application has not chosen an executor
      */
     public UserCodeExecutor userCode(@Nullable Executor chosen) {
+        Executor target = chosen == null ? workers : chosen;
         Executor submitter =
-                chosen == null || isVirtual ? Runnable::run : new SerialExecutor(workers, Integer.MAX_VALUE);
-        return new UserCodeExecutor(chosen == null ? workers : chosen, workers, submitter);
+                target == workers || isVirtual ? Runnable::run : new SerialExecutor(workers, Integer.MAX_VALUE);
+        return new UserCodeExecutor(target, workers, submitter);
     }
 
     /**
