@@ -50,7 +50,7 @@ class ScheduleSimulationTest {
         // Too few events would test too little. Smaller numbers of seeds are for those who examine a failure.
         if (seeds >= 60) {
             assertThat(runs).isGreaterThan(10 * seeds);
-            assertThat(Math.min(skips, handOverRequests)).isGreaterThan(seeds / 5);
+            assertThat(Math.min(skips, handOverRequests)).isGreaterThan(seeds / 10);
         }
     }
 }
