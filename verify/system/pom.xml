@@ -229,13 +229,9 @@
       <id>long</id>
       <properties>
         <server.jvmOptions />
-        <!--
-          The clients of FullStoreTest receive more than 1 GB at a time. Leaks are still detected, but without a stack
-          trace for each access to a buffer, which would slow the clients of all tests here.
-        -->
+        <!-- The clients of FullStoreTest receive more than 1 GB at a time. -->
         <test.jvmOptions>
-          -Xmx1g -XX:MaxDirectMemorySize=4g -Djava.net.preferIPv4Stack=true -Dio.netty.leakDetection.level=paranoid
-          -Dio.netty.leakDetection.targetRecords=0
+          -Xmx1g -XX:MaxDirectMemorySize=4g -Djava.net.preferIPv4Stack=true ${test.leaks}
         </test.jvmOptions>
       </properties>
       <dependencies>
