@@ -23,7 +23,7 @@ enum Parser {
     REQUESTS(RequestForms::all, "RequestCodec AuthCodec UpkeepCodec OutcomeCodec Source RequestTranslation"),
     GATEWAY(GatewayForms::all, "GatewayJson JsonRequests JsonScalars RequestParser"),
     PEM(PemForms::all, "Pem PrivateKeys CertificateBlocks Der NameConstraints"),
-    JSON(TextForms::json, "Json JsonParser"),
+    JSON(TextForms::json, "Json"),
     CRON(TextForms::cron, "Cron CronDays CronField CronFields ScheduleText"),
     RECORDS(
             RecordForms::all,
