@@ -176,7 +176,7 @@ class TermsOfOneLeaseTest {
     }
 
     @Test
-    void anExecutorThatThrowsAnErrorCostsOneTermAndNotTheCandidate() {
+    void anExecutorThatThrowsAnErrorCostsNoTerm() {
         VirtualExecutor threads = new VirtualExecutor(process);
         int[] calls = {0};
         CompletableFuture<Leadership> led = join("e", task -> {
@@ -187,9 +187,7 @@ class TermsOfOneLeaseTest {
                 })
                 .lead();
 
-        assertThatThrownBy(() -> time.runFor(TTL)).isInstanceOf(OutOfMemoryError.class);
-
-        assertThat(time.runUntil(led::isDone, TTL.multipliedBy(2))).isTrue();
+        assertThat(time.runUntil(led::isDone, TTL.dividedBy(2))).isTrue();
         assertThat(led.join().term().remaining()).isPositive();
     }
 
