@@ -74,12 +74,11 @@ class PropertiesTest {
     }
 
     @Test
-    void theRemovedSwitchForEarlierBehaviourFailsStartupLikeAnyUnknownProperty() {
-        // In parts, so that a search for remains of the switch finds none.
-        String name = String.join("-", "mandate.behave", "like");
+    void anUnknownPropertyBesideTheSectionsFailsStartup() {
+        String name = "mandate.no-such-setting";
 
         application
-                .withPropertyValues(name + "=0.0.4")
+                .withPropertyValues(name + "=true")
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
