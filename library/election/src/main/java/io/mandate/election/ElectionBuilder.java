@@ -6,6 +6,7 @@ import io.mandate.election.internal.elections.candidate.ElectionSettings;
 import io.mandate.election.internal.elections.loop.RuntimeDriver;
 import io.mandate.election.internal.elections.runtime.RuntimeAccess;
 import io.mandate.election.internal.elections.session.SessionOptions;
+import io.mandate.election.internal.shared.RemovedProperty;
 import io.mandate.election.store.LeaseStore;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -272,6 +273,7 @@ public final class ElectionBuilder {
     }
 
     private ElectionSettings settings() {
+        RemovedProperty.refuse(property -> System.getProperty(property) != null);
         String candidateName = candidate.isEmpty() ? hostAndProcess() : candidate;
         RuntimeDriver driver = RuntimeAccess.driverOf(runtime);
         return new ElectionSettings(

@@ -2,6 +2,7 @@ package io.mandate.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionRouter;
@@ -44,6 +45,19 @@ class ElectionRuntimeTest {
                 .filter(thread -> thread.getName().startsWith("mandate-"))
                 .filter(thread -> !thread.getName().startsWith("mandate-store-in-memory"))
                 .collect(Collectors.toSet());
+    }
+
+    @Test
+    void aRemovedSystemPropertyIsRefused() {
+        String name = "mandate.behave-like";
+        System.setProperty(name, "0.0.2");
+        try {
+            assertThatThrownBy(() -> join("election"))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining(name);
+        } finally {
+            System.clearProperty(name);
+        }
     }
 
     @Test

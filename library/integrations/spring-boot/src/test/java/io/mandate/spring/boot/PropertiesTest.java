@@ -152,6 +152,16 @@ class PropertiesTest {
     }
 
     @Test
+    void aRemovedPropertyFailsStartupAlsoAsAVariable() {
+        application
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new SystemEnvironmentPropertySource(
+                                "systemEnvironment", Map.of("MANDATE_BEHAVE_LIKE", "0.0.3"))))
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("has been removed"));
+    }
+
+    @Test
     void misspeltVariablesAreLoggedAndThoseOfOtherProgramsAreNot(CapturedOutput log) {
         Map<String, Object> variables =
                 new HashMap<>(Map.of("MANDATE_DRAIN_TIMEOUT", "9s", "MANDATE_MOVE_ALSO_0", "a"));
