@@ -283,6 +283,8 @@ class ApiClientTest {
                 .hasMessageContaining("closed");
         assertThatThrownBy(client.send(false, "GET", "/", "")::join).hasMessageContaining("closed");
         eventually("its threads have ended", () -> {
+            // A client that was replaced in another test ends when it is garbage.
+            System.gc();
             return ownThreads().isEmpty();
         });
     }

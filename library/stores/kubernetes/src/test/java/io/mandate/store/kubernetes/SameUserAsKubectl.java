@@ -4,6 +4,7 @@ import static io.mandate.store.kubernetes.Kubeconfigs.PLUGIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonParser;
 import io.mandate.fixtures.KubeApiServer;
 import io.mandate.store.support.Json;
 import io.mandate.testkit.StoreProcess;
@@ -99,7 +100,7 @@ abstract class SameUserAsKubectl {
         assertBothAre("guest", files.kubectl());
         assertThat(Files.readAllLines(files.directory().resolve("plugin.asked")).stream()
                         .filter(line -> !line.isEmpty())
-                        .map(line -> Json.write(Map.of("asked", Json.parse(line))))
+                        .map(JsonParser::parseString)
                         .distinct())
                 .singleElement()
                 .asString()
