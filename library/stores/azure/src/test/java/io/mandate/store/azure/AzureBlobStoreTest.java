@@ -152,6 +152,8 @@ class AzureBlobStoreTest {
     }
 
     private static Set<String> threads() {
+        // A client that was replaced in another test ends when it is garbage.
+        System.gc();
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("mandate-azure") || name.startsWith("HttpClient"))
