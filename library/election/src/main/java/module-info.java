@@ -34,7 +34,6 @@ module io.mandate.election {
             io.mandate.store.jdbc,
             io.mandate.store.kubernetes,
             io.mandate.store.mongodb;
-
     exports io.mandate.election.internal to
             io.mandate.testkit;
     exports io.mandate.election.internal.elections.loop to

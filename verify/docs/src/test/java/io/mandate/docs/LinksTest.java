@@ -23,8 +23,7 @@ class LinksTest {
             Pattern.compile("(.*/)?[^./]+|.*\\.(java|kt|xml|js|vue|json|ya?ml|sh|proto|properties|service|toml)");
 
     /** These make up pages, to test what happens to them. */
-    private static final List<String> OTHER_PATHS =
-            List.of("docs/site/test/site.test.js", "verify/docs/");
+    private static final List<String> OTHER_PATHS = List.of("docs/site/test/site.test.js", "verify/docs/");
 
     @Test
     void everyLinkAndAnchorLeadsSomewhere() {

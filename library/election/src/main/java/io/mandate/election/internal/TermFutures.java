@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The futures that a term shows to its holder. If the term ends without a request to resign, the future of the end
- * completes first, and then the future of the request fails, so that whoever awaits either one learns of the end.
+ * completes first, and then the future of the request fails, so that code which awaits either learns of the end.
  *
  * <p>The methods that complete a future run the application's stages. Call them on a thread for the application's code,
  * and under no lock. Thread-safe.
