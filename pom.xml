@@ -172,7 +172,8 @@
     <!-- Most of what a short JVM computes is its own compiler's work. Long runs have all of it. -->
     <test.compilerOptions>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.compilerOptions>
     <coverage.jvmOptions />
-    <pekko.version>2.1.0</pekko.version>
+    <!-- Pekko 2 does not start without access to internals of the JDK, which the released example does not give it. -->
+    <pekko.version>1.7.1</pekko.version>
     <kotlin.version>2.5.0</kotlin.version>
     <!-- 0.8.8 needs vertx-grpc 4.5.32, which does not resolve. -->
     <jetcd.version>0.8.7</jetcd.version>
