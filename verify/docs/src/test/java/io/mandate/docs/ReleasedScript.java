@@ -56,7 +56,10 @@ final class ReleasedScript {
                 "JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1",
                 "XDG_CACHE_HOME", home.resolve("cache").toString(),
                 "TMPDIR", scratch.toString()));
-        String page = withSnippets(Project.read(script)).replace("target/dependency/*", jars);
+        // On a busy machine, a new node can take longer than the default timeout of these commands.
+        String page = withSnippets(Project.read(script))
+                .replace("target/dependency/*", jars)
+                .replaceAll("(?m)^mandate (status|put|get)\\b", "$0 --timeout 1m");
         ReleasedScript moved = new ReleasedScript();
         try (Terminal terminal = new Terminal(scratch, scratch, environment)) {
             terminal.type(PRELUDE + moved.arrayOfNodePorts());

@@ -103,7 +103,7 @@ class ReleasedTest {
                         run.getKey(), () -> System.out.println(run.getValue().get())));
     }
 
-    /** This tutorial runs alone, because its commands fail if a node answers late. */
+    /** This tutorial runs alone, because it starts three nodes. */
     @Tag("slow")
     @Test
     void theTutorialOfThreeNodesRuns(@TempDir Path home) throws IOException {
