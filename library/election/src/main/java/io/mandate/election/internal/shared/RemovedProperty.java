@@ -11,7 +11,7 @@ public final class RemovedProperty {
 
     private RemovedProperty() {}
 
-    /** @throws IllegalStateException if the property is set */
+    /** Throws an {@link IllegalStateException} if the property is set. */
     public static void refuse(Predicate<String> isSet) {
         if (isSet.test(NAME)) {
             throw new IllegalStateException("the property " + NAME + " has been removed: test the application without"
