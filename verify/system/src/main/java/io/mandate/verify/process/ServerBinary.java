@@ -75,8 +75,8 @@ public record ServerBinary(ServerKind kind, List<String> command, boolean mutual
      * A Mandate server: the launcher named by {@value #MANDATE_LAUNCHER_PROPERTY} if there is one; otherwise this JVM's
      * Java with its class path, which runs the classes that were just compiled.
      *
-     * @param jvmOptions more options for the server's JVM, without blanks; those of this process' environment do not
-     *     reach it
+     * @param jvmOptions options for the server's JVM, without blanks. Without any, a launcher takes those of this
+     *     process' {@code MANDATE_JAVA_OPTS}
      */
     public static ServerBinary mandate(String... jvmOptions) {
         String launcher = System.getProperty(MANDATE_LAUNCHER_PROPERTY);

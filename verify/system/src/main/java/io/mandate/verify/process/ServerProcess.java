@@ -55,8 +55,8 @@ public final class ServerProcess implements AutoCloseable {
      */
     public static ServerProcess start(String name, List<String> command, Path workingDirectory, Path logFile) {
         ProcessBuilder builder = new ProcessBuilder(command).directory(workingDirectory.toFile());
-        // Both servers read flags from such variables; a test must set all flags itself.
-        builder.environment().keySet().removeIf(key -> key.startsWith("ETCD_") || key.startsWith("MANDATE_"));
+        // Both servers read flags from such variables; a test must set all flags itself. The build chooses the JVM's.
+        builder.environment().keySet().removeIf(key -> key.matches("(ETCD_|MANDATE_(?!JAVA_OPTS$)).*"));
         try {
             Files.write(logFile, new byte[0]);
             ServerProcess started = new ServerProcess(name, StoreProcess.start(builder, logFile));
