@@ -1,6 +1,7 @@
 package io.mandate.election;
 
 import static io.mandate.testkit.Eventually.eventually;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,7 +38,7 @@ class EndOfTermTest {
     private Election join() {
         return Election.on(store.connect())
                 .name("reports")
-                .executor(task -> executor.get().execute(task))
+                .executor(task -> requireNonNull(executor.get()).execute(task))
                 .shutdownHook(false)
                 .join();
     }
@@ -52,7 +53,9 @@ class EndOfTermTest {
     }
 
     private static String outcome(Throwable failure) {
-        return failure == null ? "requested" : failure.getCause().getClass().getSimpleName();
+        return failure == null
+                ? "requested"
+                : requireNonNull(failure.getCause()).getClass().getSimpleName();
     }
 
     /** In virtual time, no stage is slow, so the order of the stages is exact. */

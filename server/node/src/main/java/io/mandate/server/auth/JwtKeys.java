@@ -101,18 +101,15 @@ final class JwtKeys {
     /** Derives the public key from a private key. It uses Bouncy Castle, because the JDK has no API for that. */
     private static PublicKey publicKeyOf(PrivateKey key) throws GeneralSecurityException {
         try {
-            AsymmetricKeyParameter secret = PrivateKeyFactory.createKey(key.getEncoded());
-            AsymmetricKeyParameter derived;
-            if (secret instanceof RSAPrivateCrtKeyParameters rsa) {
-                derived = new RSAKeyParameters(false, rsa.getModulus(), rsa.getPublicExponent());
-            } else if (secret instanceof ECPrivateKeyParameters curve) {
-                derived = new ECPublicKeyParameters(
-                        curve.getParameters().getG().multiply(curve.getD()), curve.getParameters());
-            } else if (secret instanceof Ed25519PrivateKeyParameters edwards) {
-                derived = edwards.generatePublicKey();
-            } else {
-                throw new GeneralSecurityException("its public key cannot be derived: add pub-key");
-            }
+            AsymmetricKeyParameter derived = switch (PrivateKeyFactory.createKey(key.getEncoded())) {
+                case RSAPrivateCrtKeyParameters rsa ->
+                    new RSAKeyParameters(false, rsa.getModulus(), rsa.getPublicExponent());
+                case ECPrivateKeyParameters curve ->
+                    new ECPublicKeyParameters(
+                            curve.getParameters().getG().multiply(curve.getD()), curve.getParameters());
+                case Ed25519PrivateKeyParameters edwards -> edwards.generatePublicKey();
+                default -> throw new GeneralSecurityException("its public key cannot be derived: add pub-key");
+            };
             return KeyFactory.getInstance(key.getAlgorithm())
                     .generatePublic(
                             new X509EncodedKeySpec(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(derived)

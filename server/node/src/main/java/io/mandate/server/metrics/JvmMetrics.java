@@ -27,7 +27,7 @@ public final class JvmMetrics implements AutoCloseable {
     private final TextMetrics metrics;
     private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans();
     private final List<NotificationEmitter> collectors = new ArrayList<>();
-    private final NotificationListener listener = (notification, unused) -> collected(notification);
+    private final NotificationListener listener = (notification, _) -> collected(notification);
     private final Map<Labels, Summary> durations = new ConcurrentHashMap<>();
     private final LongAdder allocatedBytes = new LongAdder();
     private final LongAdder promotedBytes = new LongAdder();

@@ -144,7 +144,7 @@ final class HistoryWatch implements AutoCloseable {
     private synchronized void resumeLater() {
         node = (node + 1) % store.size();
         if (!closed) {
-            var unused = timer.schedule(this::open, RESUME_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(this::open, RESUME_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -159,7 +159,7 @@ final class Workload implements AutoCloseable {
             long dueNanos = issued.incrementAndGet() * (1_000_000_000 / load.operationsPerSecondMax);
             long waitNanos = startNanos + dueNanos - System.nanoTime();
             if (waitNanos > TimeUnit.MILLISECONDS.toNanos(1)) {
-                var unused = timer.schedule(this::issue, waitNanos, TimeUnit.NANOSECONDS);
+                var _ = timer.schedule(this::issue, waitNanos, TimeUnit.NANOSECONDS);
             } else {
                 issue();
             }
@@ -315,7 +315,7 @@ final class Workload implements AutoCloseable {
                 if (stopping) {
                     idle.countDown();
                 } else {
-                    var unused = timer.schedule(Client.this::next, PAUSE_AFTER_ERROR_MILLIS, TimeUnit.MILLISECONDS);
+                    var _ = timer.schedule(Client.this::next, PAUSE_AFTER_ERROR_MILLIS, TimeUnit.MILLISECONDS);
                 }
             }
 

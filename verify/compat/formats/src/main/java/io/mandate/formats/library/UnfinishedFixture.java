@@ -96,7 +96,7 @@ public final class UnfinishedFixture {
         CompletableFuture<LeaderSchedule> schedule = new CompletableFuture<>();
         schedule.complete(job(candidate, name).startRuns(run -> {
             if (run.requested() == requested) {
-                var unused = schedule.get().closeAsync();
+                var _ = schedule.get().closeAsync();
                 throw new IllegalStateException("no paper");
             }
         }));

@@ -165,13 +165,13 @@ final class WatchClient {
     }
 
     private CompletableFuture<StepAnswer> failIfEnded(CompletableFuture<StepAnswer> answer) {
-        var unused = end.thenAccept(answer::complete);
+        var _ = end.thenAccept(answer::complete);
         return answer;
     }
 
     private CompletableFuture<Void> when(BooleanSupplier condition) {
         Waiter waiter = new Waiter(condition, new CompletableFuture<>());
-        var unused = end.thenAccept(answer -> waiter.reached.completeExceptionally(
+        var _ = end.thenAccept(answer -> waiter.reached.completeExceptionally(
                 new IllegalStateException("the watch stream ended with " + answer.outcome())));
         synchronized (this) {
             waiters.add(waiter);

@@ -96,7 +96,7 @@ final class Incidents {
         seeds.forEach((row, all) -> {
             if (!row.isExcusedSimulation()) {
                 Row first = firstOfKind.computeIfAbsent(row.kindOfRow(), kind -> row);
-                merged.computeIfAbsent(first, unused -> new LinkedHashSet<>()).addAll(all);
+                merged.computeIfAbsent(first, _ -> new LinkedHashSet<>()).addAll(all);
             }
         });
         Table table = new Table("run", "verdict", "first cause of its kind", "seeds");
