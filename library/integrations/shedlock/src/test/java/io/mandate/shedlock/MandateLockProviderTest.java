@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What ShedLock's own tests, which the stores' modules run, do not know of. */
-@Timeout(60)
+// Each test has its own thread, because a thread remembers the locks that other tests have left to expire.
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MandateLockProviderTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
