@@ -160,13 +160,11 @@
     <integrationExcludedGroups>slow | servers | long</integrationExcludedGroups>
     <!-- Classes of tests run side by side in so many JVMs: half of them wait for something most of the time. -->
     <test.jvms>2</test.jvms>
-    <!-- Tests without a tag seldom wait, so a second JVM would mostly repeat the loading and compiling of classes. -->
-    <test.unitJvms>1</test.unitJvms>
     <!-- A JVM that takes longer is ended, and its threads are dumped beside the reports: no test hangs the build. -->
     <test.jvmSecondsMax>2100</test.jvmSecondsMax>
     <!-- What tests print stands beside their reports, in files that end in "-output.txt"; long runs show it. -->
     <test.outputToFile>true</test.outputToFile>
-    <!-- Each leak of a buffer is reported, with where it was allocated. A stack trace for each access is too slow. -->
+    <!-- Each leak of a buffer is reported, with where it was allocated. A stack trace for each access costs too much. -->
     <test.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.leaks>
     <test.jvmOptions>-Xmx1g -Djava.net.preferIPv4Stack=true ${test.leaks}</test.jvmOptions>
     <!-- Most of what a short JVM computes is its own compiler's work. Long runs have all of it. -->
@@ -629,7 +627,7 @@
           <configuration>
             <useModulePath>false</useModulePath>
             <skipTests>${skipUnitTests}</skipTests>
-            <forkCount>${test.unitJvms}</forkCount>
+            <forkCount>${test.jvms}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.jvmSecondsMax}</forkedProcessTimeoutInSeconds>
             <redirectTestOutputToFile>${test.outputToFile}</redirectTestOutputToFile>
             <argLine>@{coverage.jvmOptions} ${test.jvmOptions} ${test.compilerOptions}</argLine>

@@ -19,8 +19,6 @@
     <!-- Javadoc on the class path. -->
     <legacyMode>true</legacyMode>
     <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
-    <!-- So many tests that a second JVM pays. -->
-    <test.unitJvms>${test.jvms}</test.unitJvms>
   </properties>
 
   <dependencies>

@@ -18,8 +18,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- So many tests that a second JVM pays. -->
-    <test.unitJvms>${test.jvms}</test.unitJvms>
   </properties>
 
   <dependencies>
