@@ -54,6 +54,7 @@ class PropertiesPageTest {
         String page = Project.read(PAGE);
         List<String> names = Project.FILES.stream()
                 .filter(file -> file.matches("library/.*/src/main/.*\\.java") && !file.startsWith("library/testkit/"))
+                .filter(file -> !file.endsWith("/RemovedProperty.java"))
                 .flatMap(file -> READ_BY_HAND.matcher(Project.read(file)).results())
                 .map(found -> found.group(1))
                 .filter(name -> !name.matches(NO_PROPERTIES))
