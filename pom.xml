@@ -164,7 +164,7 @@
     <test.jvmSecondsMax>2100</test.jvmSecondsMax>
     <!-- What tests print stands beside their reports, in files that end in "-output.txt"; long runs show it. -->
     <test.outputToFile>true</test.outputToFile>
-    <!-- Each leak of a buffer is reported, with where it was allocated. A stack trace for each access costs too much. -->
+    <!-- Each leak of a buffer is reported, with where it was allocated. A stack trace for each access is too slow. -->
     <test.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.leaks>
     <test.jvmOptions>-Xmx1g -Djava.net.preferIPv4Stack=true ${test.leaks}</test.jvmOptions>
     <!-- Most of what a short JVM computes is its own compiler's work. Long runs have all of it. -->
