@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ScheduleSimulationTest {
     @Test
     void invariantsHold() {
-        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("schedules.seeds", 60));
+        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("schedules.seeds", 120));
     }
 
     @Test
@@ -48,9 +48,9 @@ class ScheduleSimulationTest {
                 "%,d seeds: %,d slots run, %,d skips logged, %,d hand-overs requested%n",
                 seeds, runs, skips, handOverRequests);
         // Too few events would test too little. Smaller numbers of seeds are for those who examine a failure.
-        if (seeds >= 60) {
+        if (seeds >= 120) {
             assertThat(runs).isGreaterThan(10 * seeds);
-            assertThat(Math.min(skips, handOverRequests)).isGreaterThan(seeds / 10);
+            assertThat(Math.min(skips, handOverRequests)).isGreaterThan(seeds / 5);
         }
     }
 }
