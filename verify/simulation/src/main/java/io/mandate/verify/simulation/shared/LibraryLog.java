@@ -28,7 +28,10 @@ final class LibraryLog extends TurboFilter {
     private static final ThreadLocal<@Nullable Reader> READER = new ThreadLocal<>();
 
     static {
-        ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new LibraryLog());
+        // A thread that initialises SLF4J holds this lock, and other threads get a substitute factory meanwhile.
+        synchronized (LoggerFactory.class) {
+            ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(new LibraryLog());
+        }
     }
 
     private LibraryLog() {}
