@@ -13,6 +13,7 @@ import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
 
 /** Takes what is logged on the thread of a simulation, whatever the loggers' levels. Other threads log as ever. */
+@SuppressWarnings("LockOnNonEnclosingClassLiteral") // SLF4J has no other way to await its initialisation.
 final class LibraryLog extends TurboFilter {
     /** Receives warnings and errors. */
     interface Reader {
