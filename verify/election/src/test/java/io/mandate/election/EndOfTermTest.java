@@ -10,9 +10,13 @@ import io.mandate.election.spi.TermText;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -132,6 +136,52 @@ class EndOfTermTest {
             lose(term);
 
             eventually("the service is stopped", stopped::isDone);
+        }
+    }
+
+    @Test
+    void theRequestFailsAlthoughTheElectionIsClosedDuringSuchAStage() {
+        CompletableFuture<Boolean> stopped;
+        try (Election election = join();
+                Leadership leadership = election.lead().join()) {
+            Term term = leadership.term();
+            CompletableFuture<Boolean> service = term.resignRequested().handle((none, failure) -> true);
+            stopped = term.ended().thenApply(why -> service.join());
+            lose(term);
+        }
+
+        eventually("the service is stopped", stopped::isDone);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStageOnEitherFutureRunsHoweverLateItsExecutorOrAnotherStageIs(boolean isPassed) {
+        Queue<Runnable> busy = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+        try (Election election = join();
+                Leadership leadership = election.lead().join()) {
+            Term term = isPassed ? TermText.parse(TermText.of(leadership.term())) : leadership.term();
+            CompletableFuture<TermEnd> kept = term.ended();
+            List<CompletableFuture<?>> stops = new ArrayList<>(List.of(
+                    CompletableFuture.anyOf(term.resignRequested(), kept),
+                    term.resignRequested().runAfterEither(term.ended(), () -> {}),
+                    term.ended().runAfterEither(term.resignRequested(), () -> {}),
+                    term.resignRequested().runAfterEitherAsync(term.ended(), () -> {}, busy::add),
+                    term.resignRequested().acceptEitherAsync(term.ended().thenRun(() -> {}), _ -> {}, busy::add)));
+            var _ = kept.thenRun(mayReturn::join);
+            var _ = term.ended().thenRunAsync(() -> {}, _ -> mayReturn.join());
+            var _ = term.ended().thenRun(mayReturn::join);
+
+            lose(term);
+
+            eventually("the request fails", () -> term.resignRequested().isDone());
+            mayReturn.complete(true);
+            stops.add(term.resignRequested().runAfterEither(term.ended(), () -> {}));
+            eventually("each stage is done", () -> {
+                Optional.ofNullable(busy.poll()).ifPresent(Runnable::run);
+                return stops.stream().allMatch(CompletableFuture::isDone);
+            });
+            assertThat(stops).noneMatch(CompletableFuture::isCompletedExceptionally);
         }
     }
 

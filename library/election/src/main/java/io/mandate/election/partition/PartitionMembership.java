@@ -69,7 +69,7 @@ public final class PartitionMembership implements AutoCloseable {
         this.options = options;
         this.keys = options.keys();
         this.threads = new WorkThreads("workload " + keys.workload());
-        this.callbacks = options.runtime().userCode(options.executor());
+        this.callbacks = options.executor();
         this.closed = threads.afterWork();
         this.reader = new WorkloadReader(store, keys);
         this.errors = new MemberErrors(keys.workload(), options.member());

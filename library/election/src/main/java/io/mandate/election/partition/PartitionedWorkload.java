@@ -254,7 +254,7 @@ public final class PartitionedWorkload {
                 rebalanceDelay,
                 drainTimeout,
                 historyLength,
-                executor == null ? driver.workers() : executor,
+                driver.userCode(executor),
                 driver);
     }
 }

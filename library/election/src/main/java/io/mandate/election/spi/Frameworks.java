@@ -4,6 +4,7 @@ import io.mandate.election.ElectionRuntime;
 import io.mandate.election.Schedule;
 import io.mandate.election.internal.elections.runtime.RuntimeAccess;
 import io.mandate.election.internal.elections.runtime.ScheduleAccess;
+import io.mandate.election.internal.threads.UserCodeExecutor;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -39,5 +40,13 @@ public final class Frameworks {
     @SuppressWarnings("UnnecessaryMethodReference") // It hides the pool, which only the runtime may shut down.
     public static Executor workers(ElectionRuntime runtime) {
         return RuntimeAccess.driverOf(runtime).workers()::execute;
+    }
+
+    /**
+     * Marks an executor that never blocks its caller, such as one that wraps {@link #workers}. The elections of this
+     * runtime then call it directly, which saves a thread for each task.
+     */
+    public static Executor nonBlocking(ElectionRuntime runtime, Executor executor) {
+        return UserCodeExecutor.direct(executor, RuntimeAccess.driverOf(runtime).workers());
     }
 }

@@ -95,19 +95,25 @@ public final class SharedFuture<T extends @Nullable Object> {
         return all;
     }
 
-    private void completeViews() {
+    /**
+     * Gives the result to all views, and runs their stages. If a stage blocks, a call on another thread runs the
+     * remaining ones. The shared future must be done.
+     */
+    public void completeViews() {
         List<View> all;
         synchronized (this) {
             all = allViews();
+        }
+        // Stages come last and the newest first, as on one future, because a stage may block.
+        all.stream().filter(view -> view.lastStage == null).forEach(View::takeResult);
+        all.reversed().forEach(View::takeResult);
+        synchronized (this) {
             held = new ArrayList<>();
             batches.clear();
         }
-        // Stages come last and the newest first, as on one future, because a stage may block.
-        all.stream().filter(view -> view.lastStage == null).forEach(View::catchUp);
-        all.reversed().forEach(View::catchUp);
     }
 
-    private final class View extends CompletableFuture<T> {
+    private final class View extends OrderedFuture<T> {
         /** Keeps the batch that has this view alive. */
         @SuppressWarnings("UnusedVariable")
         @Nullable
@@ -133,14 +139,19 @@ public final class SharedFuture<T extends @Nullable Object> {
         /** Takes the shared result, which a blocking stage of another view may have kept from arriving. */
         void catchUp() {
             if (source.isDone() && !isSettled()) {
-                var _ = source.whenComplete((value, failure) -> {
-                    if (failure == null) {
-                        complete(value);
-                    } else {
-                        fail(failure);
-                    }
-                });
+                takeResult();
             }
+        }
+
+        /** Completing a future that is done runs those of its stages that have not begun. */
+        void takeResult() {
+            var _ = source.whenComplete((value, failure) -> {
+                if (failure == null) {
+                    complete(value);
+                } else {
+                    fail(failure);
+                }
+            });
         }
 
         /**

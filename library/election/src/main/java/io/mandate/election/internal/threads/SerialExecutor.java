@@ -44,7 +44,15 @@ public final class SerialExecutor implements Executor {
             }
             running = true;
         }
-        threads.execute(this::drain);
+        try {
+            threads.execute(this::drain);
+        } catch (RuntimeException | Error noThread) {
+            synchronized (waiting) {
+                waiting.remove(callback);
+                running = false;
+            }
+            throw noThread;
+        }
     }
 
     private void drain() {

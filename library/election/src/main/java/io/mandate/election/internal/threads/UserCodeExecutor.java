@@ -3,6 +3,7 @@ package io.mandate.election.internal.threads;
 import io.mandate.election.spi.retry.LogText;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,18 +18,49 @@ public final class UserCodeExecutor implements Executor {
 
     public static final String REMEDY = "give the executor a thread for each running term";
 
+    private static final long NO_THREAD_PAUSE_NANOS = 100_000_000;
+
     private final Executor chosen;
-    private final Executor fallback;
+    private final Executor workers;
     private final Executor submitter;
 
-    /**
-     * @param fallback never rejects a task, and never runs it on the submitting thread
-     * @param submitter calls the chosen executor, which may block. It must keep the order of the tasks
-     */
-    public UserCodeExecutor(Executor chosen, Executor fallback, Executor submitter) {
+    /** Takes the submitter's tasks that the chosen executor does not. */
+    private final Executor fallback;
+
+    private UserCodeExecutor(Executor chosen, Executor workers, Executor submitter, Executor fallback) {
         this.chosen = chosen;
+        this.workers = workers;
         this.fallback = fallback;
         this.submitter = submitter;
+    }
+
+    /**
+     * For an executor that never blocks its caller. If no thread can be started for a task, {@link #execute} throws.
+     *
+     * @param workers never rejects a task, and never runs it on the submitting thread
+     */
+    public static UserCodeExecutor direct(Executor chosen, Executor workers) {
+        return new UserCodeExecutor(chosen, workers, Runnable::run, workers);
+    }
+
+    /**
+     * For an executor that may block its caller, which would stop a loop's renewals. A worker therefore calls it, in
+     * the order of the tasks. That worker has nobody to throw to, so it waits if no thread can be started for a task.
+     */
+    public static UserCodeExecutor throughWorker(Executor chosen, Executor workers) {
+        return new UserCodeExecutor(
+                chosen, workers, new SerialExecutor(workers, Integer.MAX_VALUE), task -> awaitThread(workers, task));
+    }
+
+    private static void awaitThread(Executor workers, Runnable task) {
+        while (true) {
+            try {
+                workers.execute(task);
+                return;
+            } catch (OutOfMemoryError noThread) {
+                LockSupport.parkNanos(NO_THREAD_PAUSE_NANOS);
+            }
+        }
     }
 
     @Override
@@ -50,12 +82,12 @@ public final class UserCodeExecutor implements Executor {
 
     /** Whether the application has chosen the executor, which may then lack a thread. */
     public boolean isChosen() {
-        return chosen != fallback;
+        return chosen != workers;
     }
 
     /** Runs a task on a thread of the library, because the chosen executor has no thread for it. */
     public void executeElsewhere(Runnable task) {
-        fallback.execute(task);
+        workers.execute(task);
     }
 
     /**

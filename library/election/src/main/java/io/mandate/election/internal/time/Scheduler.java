@@ -1,5 +1,7 @@
 package io.mandate.election.internal.time;
 
+import java.util.concurrent.CompletableFuture;
+
 /**
  * An event loop with timers and clocks. It runs one task at a time, so state that only its tasks use needs no locks.
  *
@@ -16,7 +18,19 @@ public interface Scheduler extends AutoCloseable {
     /** Runs a task after a delay; 0 or less is as {@link #execute}. */
     Timer schedule(long delayNanos, Runnable task);
 
-    /** Drops all tasks that have not begun. */
+    /**
+     * Runs a task after each delay until the future is done, even if this loop is closed meanwhile. The task is to take
+     * over from a thread that is stuck. No thread gets stuck in virtual time, so there it runs at most once.
+     */
+    default void repeatUntil(CompletableFuture<?> done, long delayNanos, Runnable task) {
+        execute(() -> schedule(delayNanos, () -> {
+            if (!done.isDone()) {
+                task.run();
+            }
+        }));
+    }
+
+    /** Drops all tasks that have not begun, except those of {@link #repeatUntil}. */
     @Override
     void close();
 

@@ -1,6 +1,7 @@
 package io.mandate.election.internal.time;
 
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -18,6 +19,7 @@ public final class SystemScheduler implements Scheduler {
         loop = new ScheduledThreadPoolExecutor(1, threads);
         loop.setRemoveOnCancelPolicy(true);
         loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        loop.setContinueExistingPeriodicTasksAfterShutdownPolicy(true);
     }
 
     @Override
@@ -35,10 +37,27 @@ public final class SystemScheduler implements Scheduler {
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
         try {
-            Future<?> future = loop.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
+            Future<?> future = loop.schedule(() -> runUnlessClosed(task), delayNanos, TimeUnit.NANOSECONDS);
             return () -> future.cancel(false);
         } catch (RejectedExecutionException closed) {
             return () -> {};
+        }
+    }
+
+    @Override
+    public void repeatUntil(CompletableFuture<?> done, long delayNanos, Runnable task) {
+        try {
+            Future<?> timer =
+                    loop.scheduleWithFixedDelay(() -> run(task), delayNanos, delayNanos, TimeUnit.NANOSECONDS);
+            var _ = done.whenComplete((_, _) -> timer.cancel(false));
+        } catch (RejectedExecutionException closed) {
+            // The loop ends its terms before it is closed.
+        }
+    }
+
+    private void runUnlessClosed(Runnable task) {
+        if (!loop.isShutdown()) {
+            run(task);
         }
     }
 
@@ -57,6 +76,6 @@ public final class SystemScheduler implements Scheduler {
 
     @Override
     public void close() {
-        loop.shutdownNow();
+        loop.shutdown();
     }
 }

@@ -21,9 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +30,6 @@ import org.jspecify.annotations.Nullable;
  * of its lease. Every validity check reads the clocks itself, because the event loop that ends the term may be delayed.
  */
 public final class HeldTerm implements TermState {
-    /**
-     * How long the user's executor gets to complete a future that the work may wait for, before a thread of the library
-     * completes it; see {@link #signal}.
-     */
-    private static final long EXECUTOR_NANOS_MAX = 100_000_000;
-
     final HandedTasks tasks = new HandedTasks();
 
     private final String election;
@@ -264,14 +256,14 @@ public final class HeldTerm implements TermState {
     private boolean endOnce(TermEnd why) {
         boolean first = end.compareAndSet(null, why);
         if (first) {
-            signal(shown::hasEnded, () -> shown.completeEnd(why));
+            shown.showEnd(why, clocks, workers);
         }
         return first;
     }
 
     void askToResign() {
         isAsked = true;
-        signal(this::wasAskedToResign, shown::completeRequest);
+        shown.showRequest(clocks, workers);
     }
 
     /**
@@ -280,31 +272,12 @@ public final class HeldTerm implements TermState {
      */
     void failRequest(TermEnd why) {
         if (!isAsked) {
-            Runnable fail = () -> shown.failRequest(why);
-            runLateUnless(() -> shown.requestState() != Future.State.RUNNING, TermFutures.STAGES_NANOS_MAX, fail);
-            shown.afterEnd().thenRun(() -> workers.execute(fail));
+            shown.showLoss(why, clocks, workers);
         }
     }
 
-    /**
-     * Completes a future that the work may wait for. If the chosen executor does not run the task, as when the work
-     * occupies its only thread, another thread completes the future a little later.
-     */
-    private void signal(BooleanSupplier isDone, Runnable complete) {
-        workers.execute(complete);
-        runLateUnless(isDone, EXECUTOR_NANOS_MAX, complete);
-    }
-
-    private void runLateUnless(BooleanSupplier isDone, long delayNanos, Runnable complete) {
-        clocks.execute(() -> clocks.schedule(delayNanos, () -> {
-            if (!isDone.getAsBoolean()) {
-                workers.executeElsewhere(complete);
-            }
-        }));
-    }
-
     boolean wasAskedToResign() {
-        return shown.requestState() == Future.State.SUCCESS;
+        return shown.wasRequested();
     }
 
     /** Whether the term has ended, or its deadline has passed according to the clocks. */

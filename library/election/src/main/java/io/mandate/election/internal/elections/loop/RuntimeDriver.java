@@ -4,7 +4,6 @@ import io.mandate.election.internal.elections.process.ProcessMarks;
 import io.mandate.election.internal.elections.session.SessionOptions;
 import io.mandate.election.internal.threads.KeepAlive;
 import io.mandate.election.internal.threads.OwnedThreads;
-import io.mandate.election.internal.threads.SerialExecutor;
 import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.internal.time.LoopFactory;
 import io.mandate.election.internal.time.Scheduler;
@@ -161,16 +160,17 @@ public final class RuntimeDriver {
     }
 
     /**
-     * Returns the executor for the application's code. A worker calls a chosen executor, which could otherwise block a
-     * loop, and with it the renewals and the end of each term. In virtual time, other threads must not take part.
+     * Returns the executor for the application's code. In virtual time, other threads must not take part.
      *
      * @param chosen null if the application has not chosen an executor
      */
     public UserCodeExecutor userCode(@Nullable Executor chosen) {
-        Executor target = chosen == null ? workers : chosen;
-        Executor submitter =
-                target == workers || isVirtual ? Runnable::run : new SerialExecutor(workers, Integer.MAX_VALUE);
-        return new UserCodeExecutor(target, workers, submitter);
+        return switch (chosen) {
+            case null -> UserCodeExecutor.direct(workers, workers);
+            case UserCodeExecutor shared -> shared;
+            default ->
+                isVirtual ? UserCodeExecutor.direct(chosen, workers) : UserCodeExecutor.throughWorker(chosen, workers);
+        };
     }
 
     /**

@@ -3,6 +3,7 @@ package io.mandate.election.internal.elections.loop;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -53,6 +54,11 @@ final class SupervisedLoop implements Scheduler {
             planned.cancelled = true;
             timer.cancel();
         };
+    }
+
+    @Override
+    public void repeatUntil(CompletableFuture<?> done, long delayNanos, Runnable task) {
+        inner.repeatUntil(done, delayNanos, task);
     }
 
     /** A timer's task with its own cancellation flag, because an urgent task that runs just before it may cancel it. */

@@ -172,7 +172,13 @@ final class ScheduledRun {
     private void work() {
         signals.start();
         slowness.check();
-        workers.execute(thread);
+        try {
+            workers.execute(thread);
+        } catch (OutOfMemoryError noThread) {
+            // The job would otherwise wait for ever for this run to return.
+            scheduler.execute(() -> returned(null));
+            throw noThread;
+        }
     }
 
     private void timeLimitPassed() {

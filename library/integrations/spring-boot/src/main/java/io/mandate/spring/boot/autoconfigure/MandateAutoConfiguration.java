@@ -107,6 +107,7 @@ public class MandateAutoConfiguration {
 
     @Bean
     UnusedElections mandateUnusedElections(MandateProperties properties, ApplicationContext context) {
+        MandateProperties.refuseUnknown(context.getEnvironment());
         return new UnusedElections(properties.elections().keySet(), context);
     }
 
@@ -120,12 +121,12 @@ public class MandateAutoConfiguration {
             ObjectProvider<MoveAtStart> moves,
             ObjectProvider<NextStore> nextStores,
             ApplicationContext context) {
-        MandateProperties.refuseUnknown(context.getEnvironment());
         PropertyWarnings.log(context);
         Executor threads = context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false)
                 ? new VirtualThreadTaskExecutor(THREADS)
                 : Frameworks.workers(runtime);
-        Executor withClasses = task -> threads.execute(() -> runWith(context.getClassLoader(), task));
+        Executor withClasses =
+                Frameworks.nonBlocking(runtime, task -> threads.execute(() -> runWith(context.getClassLoader(), task)));
         Optional<MoveAtStart> move = Optional.ofNullable(moves.getIfAvailable());
         Optional<NextStore> next = Optional.ofNullable(nextStores.getIfAvailable());
         return name -> {
