@@ -2,8 +2,8 @@ package io.mandate.cli;
 
 import io.mandate.cli.exit.SettingException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,6 +24,13 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 final class CompletionCommand implements Runnable {
+    /**
+     * Without the lines that mention {@code compgen -f} or {@code compopt}, the shell completes the names of files
+     * itself. picocli's own way expands them, so a name such as {@code $(command)} would run. And with
+     * {@code COMPLETE_ALIASES}, zsh would no longer complete the arguments of any alias of the user.
+     */
+    private static final Pattern UNWANTED_LINES = Pattern.compile("(?m)^.*(compgen -f|compopt|COMPLETE_ALIASES).*\n");
+
     @Spec
     private CommandSpec spec;
 
@@ -39,28 +46,27 @@ final class CompletionCommand implements Runnable {
         CommandLine root = spec.root().commandLine();
         offerValues(root);
         PrintWriter out = spec.commandLine().getOut();
-        // With that option, zsh would no longer complete the arguments of any alias of the user.
-        out.print(
-                AutoComplete.bash(root.getCommandName(), root).replaceFirst(" *#.*\n *setopt COMPLETE_ALIASES\n", ""));
+        out.print(UNWANTED_LINES
+                .matcher(AutoComplete.bash(root.getCommandName(), root))
+                .replaceAll(""));
         out.flush();
     }
 
-    /** Tells picocli what the labels of options tell a reader: choices, as in {@code new|existing}, or a file. */
+    /** Tells picocli the choices that the labels of options tell a reader, as in {@code new|existing}. */
     private static void offerValues(CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
         for (OptionSpec option : List.copyOf(spec.options())) {
             String label = option.paramLabel();
-            OptionSpec.Builder offered =
-                    OptionSpec.builder(option.names()).paramLabel(label).hidden(option.hidden());
             // A label in capitals, such as N|AGE, lists placeholders.
             if (label.contains("|") && !label.matches("[A-Z|]+")) {
-                offered.type(String.class).completionCandidates(List.of(label.split("\\|", -1)));
-            } else if (label.equals("FILE") || label.equals("DIR")) {
-                offered.type(Path.class);
-            } else {
-                continue;
+                spec.remove(option)
+                        .addOption(OptionSpec.builder(option.names())
+                                .paramLabel(label)
+                                .hidden(option.hidden())
+                                .type(String.class)
+                                .completionCandidates(List.of(label.split("\\|", -1)))
+                                .build());
             }
-            spec.remove(option).addOption(offered.build());
         }
         command.getSubcommands().values().forEach(CompletionCommand::offerValues);
     }

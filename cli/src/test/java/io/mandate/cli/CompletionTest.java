@@ -6,6 +6,7 @@ import io.mandate.cli.exit.ExitCode;
 import io.mandate.fixtures.ExternalTool;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +28,8 @@ class CompletionTest {
             "mandate server --log-level w", "mandate server --log-level warn",
             "mandate get k -o j", "mandate get k -o json",
             "mandate get k --cacert uniq", "mandate get k --cacert unique.pem",
+            "mandate snapshot status Bo", "mandate snapshot status Bob's.db",
+            "mandate snapshot status odd", "mandate snapshot status odd$(echo ran).db",
             "mandate snapshot status uniq", "mandate snapshot status unique.pem"));
 
     @TempDir
@@ -40,7 +43,9 @@ class CompletionTest {
         ExternalTool.ZSH.path();
         ExternalTool.BASH.path();
         Files.write(directory.resolve("script"), Outcome.of("completion", shell).out());
-        Files.createFile(directory.resolve("unique.pem"));
+        for (String file : List.of("unique.pem", "Bob's.db", "odd$(echo ran).db")) {
+            Files.createFile(directory.resolve(file));
+        }
         Files.writeString(
                 directory.resolve("keys"),
                 load + "\nmandate() { echo mandate \"$@\" >>lines; }\n" + String.join("\t\n", COMPLETED.keySet())
@@ -52,6 +57,7 @@ class CompletionTest {
                 cat lines
                 """, shell, bare);
         assertThat(typed.lines()).as(typed.err()).containsExactlyElementsOf(COMPLETED.values());
+        assertThat(typed.err()).doesNotContain("command not found");
     }
 
     @Test

@@ -242,7 +242,8 @@ class LauncherTest {
     @MethodSource("shells")
     void ofTheJvmOptionsOfItsCommandRunTakesOnlySystemProperties(String shell) throws Exception {
         Files.writeString(directory.resolve("jdk/bin/java"), "#!/bin/sh\nenv | grep JAVA_.*OPTIONS\n");
-        String options = "-Xmx8g -javaagent:\"/a -Db\" -Dstore=\"/c d\" -Dcom.sun.management.jmxremote.port=1 -De=*";
+        String options = "-Xmx8g -javaagent:\"/a -Db\" -Dstore=\"/c d\" -Dcom.sun.management.jmxremote.port=1 -De=*"
+                + " -Dmandate.of-the-command=1";
 
         ShellScript.Outcome outcome =
                 run("JAVA_TOOL_OPTIONS=$2 _JAVA_OPTIONS=-Xms8g $1 dist/mandate run", shell, options);
@@ -330,6 +331,16 @@ class LauncherTest {
                 .filteredOn(line -> line.matches("<(-XX:AOTCache=.*/commands-.*|[a-z]+)>"))
                 .map(line -> line.split("=", 2)[0])
                 .containsExactly("<-XX:AOTCache", "<get>", "<server>", "<put>", "<del>", "<cas>");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmn256m", "-XX:NewSize=64m", "-XX:NewRatio=1", "@options", "-XX:VMOptionsFile=options"})
+    void aNodeWhoseOptionsMayConflictWithTheCacheGetsNone(String option) throws Exception {
+        ShellScript.Outcome outcome = run("""
+                dist/mandate prepare
+                MANDATE_JAVA_OPTS=$1 dist/mandate server
+                """, option);
+        assertThat(outcome.lines()).contains("<" + option + ">").noneMatch(line -> line.startsWith("<-XX:AOTCache="));
     }
 
     /** The JVM would not start, because the cache's objects must fit into the old generation of the initial heap. */
