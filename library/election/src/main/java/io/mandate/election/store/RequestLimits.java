@@ -1,5 +1,6 @@
 package io.mandate.election.store;
 
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -54,7 +55,7 @@ public final class RequestLimits {
      * @param key the key that the text belongs to, or the text itself, for the message
      */
     public static void requireWholeCharacters(String what, String key, String text) {
-        if (text.codePoints().anyMatch(character -> Character.getType(character) == Character.SURROGATE)) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(CharBuffer.wrap(text.toCharArray()))) {
             throw new IllegalArgumentException("the " + what + " '" + beginning(key)
                     + "' contains half a surrogate pair, which UTF-8 cannot express: choose whole characters");
         }

@@ -33,6 +33,10 @@ public final class Monitors {
         monitors.remove(monitor);
     }
 
+    public boolean isEmpty() {
+        return monitors.isEmpty();
+    }
+
     public void report(Consumer<ElectionMonitor> call) {
         monitors.forEach((monitor, inOrder) -> inOrder.execute(() -> call.accept(monitor)));
     }

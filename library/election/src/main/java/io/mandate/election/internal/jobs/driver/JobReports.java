@@ -6,6 +6,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.SkippedSlots;
+import io.mandate.election.internal.elections.loop.Monitors;
 import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.machine.JobLog;
 import io.mandate.election.internal.jobs.rules.Undone;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +48,7 @@ public final class JobReports implements JobLog {
     /** Whether a framework's error handler gets the exceptions of the work, and so logs them. */
     private final boolean hasErrorHandler;
 
-    private final Consumer<Consumer<ElectionMonitor>> monitors;
+    private final Monitors monitors;
     private final Seldom handOverWarnings = new Seldom();
     private volatile String storeFailure = "";
     private volatile String runFailure = "";
@@ -57,8 +57,7 @@ public final class JobReports implements JobLog {
     private @Nullable JobProgress reportedProgress;
     private @Nullable JobRecord lastFound;
 
-    /** @param monitors applies a call to each monitor asynchronously */
-    JobReports(ScheduleSettings settings, Consumer<Consumer<ElectionMonitor>> monitors) {
+    JobReports(ScheduleSettings settings, Monitors monitors) {
         JobKeys keys = settings.keys();
         this.catchesUp = settings.policy().missedRuns() == MissedRuns.CATCH_UP;
         this.job = new ElectionMonitor.Job(keys.election(), keys.name());
@@ -120,16 +119,21 @@ public final class JobReports implements JobLog {
                 LOG.info(status.paused() ? "schedule-paused {}" : "schedule-resumed {}", fields);
             }
             reported = status;
-            monitors.accept(monitor -> monitor.jobChanged(job, status));
+            monitors.report(monitor -> monitor.jobChanged(job, status));
         }
-        JobProgress progress = Undone.of(Map.of(job.name(), record), catchesUp);
-        if (!progress.equals(reportedProgress)) {
-            reportedProgress = progress;
-            monitors.accept(monitor -> monitor.jobProgressed(job, progress));
+        if (!monitors.isEmpty()) {
+            reportProgress(Undone.of(Map.of(job.name(), record), catchesUp));
         }
         lastFound = record;
         if (status.paused()) {
             foundPaused.complete(null);
+        }
+    }
+
+    private void reportProgress(JobProgress progress) {
+        if (!progress.equals(reportedProgress)) {
+            reportedProgress = progress;
+            monitors.report(monitor -> monitor.jobProgressed(job, progress));
         }
     }
 
@@ -194,7 +198,7 @@ public final class JobReports implements JobLog {
         } else {
             LOG.warn(line, fields, slots.count(), slots.first(), slots.last(), slots.reason());
         }
-        monitors.accept(monitor -> monitor.slotsSkipped(job, slots));
+        monitors.report(monitor -> monitor.slotsSkipped(job, slots));
     }
 
     @Override
@@ -206,20 +210,20 @@ public final class JobReports implements JobLog {
                 slot.attempts(),
                 "to run it again, choose Retry in the console, or use mandate jobs --retry; only an exactly-once job"
                         + " then skips its committed run or pieces");
-        monitors.accept(monitor -> monitor.slotGivenUp(job, slot.slot()));
+        monitors.report(monitor -> monitor.slotGivenUp(job, slot.slot()));
     }
 
     public void waits() {
-        monitors.accept(monitor -> monitor.runWaits(job));
+        monitors.report(monitor -> monitor.runWaits(job));
     }
 
     public void waited(Duration took) {
-        monitors.accept(monitor -> monitor.runWaited(job, took));
+        monitors.report(monitor -> monitor.runWaited(job, took));
     }
 
     public void began(JobRun run) {
         LOG.debug("scheduled-run-began {} slot={} attempt={}", fields, run.slot(), run.attempt());
-        monitors.accept(monitor -> monitor.runBegan(job, run));
+        monitors.report(monitor -> monitor.runBegan(job, run));
     }
 
     @Override
@@ -234,7 +238,7 @@ public final class JobReports implements JobLog {
                     run.result(),
                     hasErrorHandler ? null : thrown);
         }
-        monitors.accept(monitor -> monitor.runEnded(job, run));
+        monitors.report(monitor -> monitor.runEnded(job, run));
     }
 
     @Override
@@ -260,7 +264,7 @@ public final class JobReports implements JobLog {
                 run.slot(),
                 run.attempt(),
                 LogText.word(run.candidate()));
-        monitors.accept(monitor -> monitor.runEnded(job, run));
+        monitors.report(monitor -> monitor.runEnded(job, run));
     }
 
     public void timedOut(JobRun run, Duration limit) {
@@ -300,7 +304,7 @@ public final class JobReports implements JobLog {
     }
 
     void pieceLost() {
-        monitors.accept(monitor -> monitor.pieceLost(job));
+        monitors.report(monitor -> monitor.pieceLost(job));
     }
 
     void runsManyPartitions() {
@@ -313,6 +317,6 @@ public final class JobReports implements JobLog {
     }
 
     public void closed() {
-        monitors.accept(monitor -> monitor.jobClosed(job));
+        monitors.report(monitor -> monitor.jobClosed(job));
     }
 }

@@ -44,7 +44,7 @@ final class OpenSchedule implements StartedSchedule {
         this.work = work;
         this.close = close;
         this.stopped = stopped;
-        this.reports = new JobReports(settings, election.monitors()::report);
+        this.reports = new JobReports(settings, election.monitors());
         this.shown = JobHealth.beforeTerm(settings.spec(), election.options().name(), settings.isReadyAtOnce());
         this.closed = election.candidate().threads().afterWork();
     }

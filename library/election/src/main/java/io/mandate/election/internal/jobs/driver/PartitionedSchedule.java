@@ -60,7 +60,7 @@ final class PartitionedSchedule implements StartedSchedule {
         this.opener = opener;
         this.stopped = stopped;
         this.loop = election.loop().scheduler();
-        this.reports = new JobReports(settings, election.monitors()::report);
+        this.reports = new JobReports(settings, election.monitors());
         this.whole = new ScheduleSettings.Whole(
                 new RunPlaces(settings.partitionsAtOnce(), reports::runsManyPartitions), this::startOver);
         this.closed = election.candidate().threads().afterWork();
