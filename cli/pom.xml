@@ -186,27 +186,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>${cyclonedx.plugin.version}</version>
-        <executions>
-          <execution>
-            <id>sbom</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-            <configuration>
-              <projectType>application</projectType>
-              <outputFormat>json</outputFormat>
-              <outputName>sbom.cdx</outputName>
-              <includeProvidedScope>false</includeProvidedScope>
-              <skipAttach>true</skipAttach>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- The unpacked distribution. deploy/pom.xml adds the manual pages, and makes the archives. -->
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
@@ -297,18 +276,34 @@
         </plugins>
       </build>
     </profile>
-    <!-- ./mandate needs no SBOM. -->
+    <!-- Only a build for delivery needs the SBOM: see the profile of this name in deploy/pom.xml. -->
     <profile>
-      <id>launcher</id>
+      <id>packages</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
       <build>
         <plugins>
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>${cyclonedx.plugin.version}</version>
             <executions>
               <execution>
                 <id>sbom</id>
-                <phase>none</phase>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <outputName>sbom.cdx</outputName>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipAttach>true</skipAttach>
+                </configuration>
               </execution>
             </executions>
           </plugin>

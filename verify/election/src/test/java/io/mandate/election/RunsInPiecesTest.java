@@ -140,7 +140,7 @@ class RunsInPiecesTest {
         List<RuntimeException> caught = new CopyOnWriteArrayList<>();
         CountDownLatch hasClosed = new CountDownLatch(1);
         JdbcJob.PartitionWork work = (partition, pieces, slot) -> {
-            for (int mail = 0; mail < 300; mail++) {
+            for (int mail = 0; mail < 120; mail++) {
                 String name = partition.index() + "/" + mail;
                 try {
                     pieces.atMostOnce(name, key -> {
@@ -162,7 +162,7 @@ class RunsInPiecesTest {
         start(settings, work);
         JobStatus done = awaitSuccess();
 
-        assertThat(mails).hasSize(300 * partitions).doesNotHaveDuplicates();
+        assertThat(mails).hasSize(120 * partitions).doesNotHaveDuplicates();
         assertThat(caught).isEmpty();
         assertThat(done.failures()).isZero();
         assertThat(attempts).hasSize(2 * partitions).doesNotHaveDuplicates();

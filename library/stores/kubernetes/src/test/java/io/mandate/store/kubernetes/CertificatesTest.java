@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificatesTest {
     private final List<SNIServerName> askedFor = new CopyOnWriteArrayList<>();
@@ -112,10 +112,11 @@ class CertificatesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"RSA", "EC", "Ed25519"})
-    void keysInPkcs8AreRead(String algorithm) throws GeneralSecurityException {
-        PrivateKey key =
-                KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
+    @CsvSource({"RSA, 1024", "EC, 256", "Ed25519, 255"})
+    void keysInPkcs8AreRead(String algorithm, int bits) throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(bits);
+        PrivateKey key = generator.generateKeyPair().getPrivate();
 
         assertThat(PrivateKeys.parse(pkcs8(key))).isEqualTo(key);
     }

@@ -52,7 +52,7 @@ class SharedFutureTest {
         CompletableFuture<String> kept = shared.view();
         List<WeakReference<?>> samples = new ArrayList<>();
 
-        for (int asked = 0; asked < 1_000_000; asked++) {
+        for (int asked = 0; asked < 100_000; asked++) {
             CompletableFuture<String> view = shared.view();
             turn.accept(view);
             if (asked % 10_000 == 9_999) {

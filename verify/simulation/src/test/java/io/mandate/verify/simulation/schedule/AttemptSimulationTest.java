@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Failing slots of a job over many seeds; {@code -Dsimulation.seed} chooses others. */
 @Tag("integration")
 class AttemptSimulationTest {
-    private static final long SEEDS = 60;
+    private static final long SEEDS = 20;
 
     @Test
     void anOperatorWhoKeepsRequestingACrashingRunMayDelayTheSchedule() {

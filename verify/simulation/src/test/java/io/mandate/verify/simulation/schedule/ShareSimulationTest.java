@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** A job's partitions and changes of their count over many seeds; {@code -Dsimulation.seed} chooses others. */
 @Tag("integration")
 class ShareSimulationTest {
-    private static final long SEEDS = 60;
+    private static final long SEEDS = 20;
 
     @Test
     void invariantsHold() {

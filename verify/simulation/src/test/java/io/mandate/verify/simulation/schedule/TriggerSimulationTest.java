@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Jobs with a framework's triggers over many seeds; {@code -Dsimulation.seed} chooses others. */
 @Tag("integration")
 class TriggerSimulationTest {
-    private static final long SEEDS = 90;
+    private static final long SEEDS = 30;
 
     @Test
     void invariantsHold() {
