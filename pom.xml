@@ -158,7 +158,8 @@
     <skipUnitTests>${skipTests}</skipUnitTests>
     <integrationGroups>integration</integrationGroups>
     <integrationExcludedGroups>slow | servers | long</integrationExcludedGroups>
-    <!-- Classes of tests run side by side in so many JVMs: half of them wait for something most of the time. -->
+    <!-- Tagged tests run side by side in so many JVMs, because they wait much. The others share one JVM in each module:
+    they compute, and a second JVM would load and compile the same classes again. -->
     <test.jvms>2</test.jvms>
     <!-- A JVM that takes longer is ended, and its threads are dumped beside the reports: no test hangs the build. -->
     <test.jvmSecondsMax>2100</test.jvmSecondsMax>
@@ -168,7 +169,7 @@
     <test.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</test.leaks>
     <test.jvmOptions>-Xmx1g -Djava.net.preferIPv4Stack=true ${test.leaks}</test.jvmOptions>
     <!-- Most of what a short JVM computes is its own compiler's work. Long runs have all of it. -->
-    <test.compilerOptions>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.compilerOptions>
+    <test.compilerOptions>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</test.compilerOptions>
     <coverage.jvmOptions />
     <!-- Pekko 2 does not start without access to internals of the JDK, which the released example does not give it. -->
     <pekko.version>1.7.1</pekko.version>
@@ -627,7 +628,6 @@
           <configuration>
             <useModulePath>false</useModulePath>
             <skipTests>${skipUnitTests}</skipTests>
-            <forkCount>${test.jvms}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.jvmSecondsMax}</forkedProcessTimeoutInSeconds>
             <redirectTestOutputToFile>${test.outputToFile}</redirectTestOutputToFile>
             <argLine>@{coverage.jvmOptions} ${test.jvmOptions} ${test.compilerOptions}</argLine>
@@ -1019,6 +1019,14 @@
         <skipUnitTests>true</skipUnitTests>
         <integrationGroups>slow | servers</integrationGroups>
         <integrationExcludedGroups>long</integrationExcludedGroups>
+      </properties>
+    </profile>
+    <!-- Adds the tests of a plain "mvn verify" to the profile "servers", whose properties it replaces. -->
+    <profile>
+      <id>all</id>
+      <properties>
+        <skipUnitTests>false</skipUnitTests>
+        <integrationGroups>integration | slow | servers</integrationGroups>
       </properties>
     </profile>
     <!-- The long runs: only tests tagged "long" (see CONTRIBUTING.md). -->

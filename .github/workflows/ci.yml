@@ -34,7 +34,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [servers, lint pairs demo nemesis]
+        stages: [servers, rehearsals, lint pairs demo nemesis]
     container:
       image: debian:bookworm
       # Tests kill process trees, and something must reap the orphans. The nemesis needs namespaces and loop devices.

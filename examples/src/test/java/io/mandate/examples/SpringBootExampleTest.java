@@ -46,6 +46,7 @@ class SpringBootExampleTest {
     /** As during an upgrade, both lines of Boot are in one election. */
     @Test
     @Tag("servers")
+    @Tag("rehearsal")
     void theJobRunsOnceForEachSlotThroughAPauseAStopAndAKill() throws Exception {
         start("spring-boot", "spring-boot-3", "spring-boot");
         billing.pauseLeader();

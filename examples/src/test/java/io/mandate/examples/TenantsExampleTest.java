@@ -58,6 +58,7 @@ class TenantsExampleTest {
 
     @Test
     @Tag("servers")
+    @Tag("rehearsal")
     void eachEffectCountsThroughAKillAndAFreeze() throws Exception {
         onPostgres(240, 2, false);
     }
@@ -76,6 +77,7 @@ class TenantsExampleTest {
 
     @Test
     @Tag("servers")
+    @Tag("rehearsal")
     void aBadTenantStopsNoOtherAndMailsThatWereRefusedAreSentLater() throws Exception {
         try (EmbeddedPostgres postgres = Postgres.start(builder -> builder.setServerConfig("fsync", "off"))) {
             String url = postgres.getJdbcUrl("postgres", "postgres");

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The check of a job with partitions, and with effects outside its database. */
 @Tag("servers")
+@Tag("rehearsal")
 class CheckOfPartitionsTest {
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MYSQL"})

@@ -35,6 +35,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * cron slot may be lost, no slot may run twice, and no leader may commit after its successor.
  */
 @Tag("slow")
+@Tag("rehearsal")
 @Timeout(3_000)
 class KeptJobsInFleetTest {
     private static final List<String> JOBS = List.of("bill", "remind", "rate", "delay");

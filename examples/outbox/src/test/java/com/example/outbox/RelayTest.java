@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two relays as processes. In each round the owner of partition 0 fails, and a row commits long after its insert. */
 @Tag("servers")
+@Tag("rehearsal")
 class RelayTest {
     private static final Pattern OWNER = Pattern.compile("relays partition 0 of outbox with token (\\d+)");
 

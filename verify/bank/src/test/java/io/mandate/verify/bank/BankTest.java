@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A few seeds of {@code ./dev bank}. */
 @Tag("servers")
+@Tag("rehearsal")
 class BankTest {
     private static Bank bank;
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which clients' certificates etcd and Mandate take. The manual lists each row in which they differ. */
 @Tag("servers")
+@Tag("rehearsal")
 @Tag("reference-etcd")
 @Timeout(300)
 class CertificatesDifferentialTest {

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code target/etcdctl-transcripts}.
  */
 @Tag("servers")
+@Tag("rehearsal")
 @Timeout(300)
 class EtcdctlTranscriptTest {
     @TempDir

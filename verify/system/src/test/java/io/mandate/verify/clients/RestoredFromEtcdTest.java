@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client sees the same in a real etcd and in a node that was restored from its snapshot. */
 @Tag("servers")
+@Tag("rehearsal")
 @Tag("reference-etcd")
 @Timeout(300)
 class RestoredFromEtcdTest {

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** jetcd, etcdctl, curl and the election library on three nodes with mutual TLS and users. */
 @Tag("servers")
+@Tag("rehearsal")
 @Timeout(600)
 class SecuredClusterTest {
     private static final long ANSWER_SECONDS_MAX = 30;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code target/etcdctl-transcripts}.
  */
 @Tag("servers")
+@Tag("rehearsal")
 @Tag("reference-etcd")
 @Timeout(600)
 class SecurityTranscriptTest {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link DashboardsTest} checks that the meters which the rules name exist.
  */
 @Tag("servers")
+@Tag("rehearsal")
 class AlertRulesTest {
     @Test
     void eachFaultRaisesAnAlertThatLastsAndADeploymentRaisesNone(@TempDir Path directory) {

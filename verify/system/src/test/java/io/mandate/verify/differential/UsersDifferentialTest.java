@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends the same requests of users to a real etcd and to Mandate, over gRPC and through their JSON gateways. */
 @Tag("servers")
+@Tag("rehearsal")
 @Tag("reference-etcd")
 class UsersDifferentialTest {
     private static final int DIFFERENCES_MAX = 10;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes of etcd pass the conformance suite of stores. */
 @Tag("servers")
+@Tag("rehearsal")
 class EtcdClusterConformanceTest extends StoreConformance {
     @TempDir
     private static Path directory;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three processes on PostgreSQL share a job of every second. Their leader is restarted in order, and then killed. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("servers")
+@Tag("rehearsal")
 class JobThroughRestartsTest {
     @TempDir
     private Path directory;

@@ -174,6 +174,7 @@ class PausedLeaderTest {
     @EnumSource(names = {"MONGODB_TRANSACTION", "S3"})
     @Timeout(300)
     @Tag("servers")
+    @Tag("rehearsal")
     void theResourceMayBeOnAnotherServer(ServedResource resource) throws Exception {
         assertGuardNeeded(resource, 1);
     }
@@ -189,6 +190,7 @@ class PausedLeaderTest {
     @Test
     @Timeout(120)
     @Tag("servers")
+    @Tag("rehearsal")
     void theElectionMayBeOnAnotherStore() throws Exception {
         assertGuardNeeded(OtherStore.POSTGRESQL, 1);
     }

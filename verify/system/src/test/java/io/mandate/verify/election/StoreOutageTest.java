@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * afterwards the candidate campaigns again by itself.
  */
 @Tag("servers")
+@Tag("rehearsal")
 class StoreOutageTest {
     private static final Duration TTL = Duration.ofSeconds(5);
     private static final long SECONDS_MAX = 60;

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The two rehearsals of docs/server/backup.md: all disks are lost, and the majority is. */
 @Tag("servers")
+@Tag("rehearsal")
 @Timeout(600)
 class DisasterTest {
     @TempDir

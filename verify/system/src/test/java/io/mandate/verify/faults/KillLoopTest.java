@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * KillLoopTest#METHOD} also runs the long tests; {@code -Dkills.seed} and {@code -Dkills} set their seed and length.
  */
 @Tag("slow")
+@Tag("rehearsal")
 class KillLoopTest {
     private static final int CLIENTS = 64;
     private static final int KEYS = 300;

@@ -60,6 +60,7 @@ class OutageTest {
 
     @Test
     @Tag("servers")
+    @Tag("rehearsal")
     void lonelyNodeRefusesInTimeTellsThatNobodyLeadsAndServesAgain() throws Exception {
         lonelyNodeRefusesInTimeAndServesAgain(ServerKind.MANDATE);
     }
@@ -119,6 +120,7 @@ class OutageTest {
 
     @Test
     @Tag("servers")
+    @Tag("rehearsal")
     void nodeThatMissedMoreThanTheLogHoldsIsBroughtBackBySnapshot() {
         nodeThatMissedMoreThanTheLogHoldsIsBroughtBackBySnapshot(ServerKind.MANDATE);
     }
@@ -176,6 +178,7 @@ class OutageTest {
      */
     @Test
     @Tag("servers")
+    @Tag("rehearsal")
     void wipedNodeIsRefusedUntilToldThatItsDiskWasLost() {
         try (ProcessCluster cluster =
                 ProcessCluster.of(TestedServer.mandate(), 3, directory).start()) {
@@ -204,6 +207,7 @@ class OutageTest {
 
     @Test
     @Tag("servers")
+    @Tag("rehearsal")
     void nodeWithTheDiskOfAnotherMemberIsRefused() throws Exception {
         try (ProcessCluster cluster =
                 ProcessCluster.of(TestedServer.mandate(), 3, directory).start()) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands of docs/server/moving-from-etcd.md as they are printed, with free ports for the temporary etcd. */
 @Tag("servers")
+@Tag("rehearsal")
 @Timeout(600)
 class MovingGuideTest {
     private static final Path PAGE = Path.of("../../docs/server/moving-from-etcd.md");

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Starts etcd and Mandate from one configuration, and compares what their clients see. */
 @Tag("servers")
+@Tag("rehearsal")
 class SameConfigurationTest {
     private static final Duration START = Duration.ofMinutes(2);
 

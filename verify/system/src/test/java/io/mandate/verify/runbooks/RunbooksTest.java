@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each runbook has the same outcome with both products, unless its test names the difference. */
 @Tag("servers")
+@Tag("rehearsal")
 @Timeout(600)
 @ParameterizedClass
 @EnumSource(ServerKind.class)

@@ -51,6 +51,7 @@ class SharedElectionTest {
     }
 
     @Test
+    @Tag("rehearsal")
     void onANode() throws Exception {
         try (ProcessCluster cluster =
                 ProcessCluster.of(TestedServer.mandate(), 1, directory).start()) {
