@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A process that could not start threads for a while, as at a container's limit, works again afterwards. */
 @Tag("integration")
-@Timeout(120)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ShortageOfThreadsTest {
     private final AtomicBoolean isShort = new AtomicBoolean();
     private final AtomicInteger refusals = new AtomicInteger();

@@ -3,8 +3,8 @@ package io.mandate.verify.history;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import kotlin.Unit;
 import org.jetbrains.kotlinx.lincheck.execution.ExecutionResult;
 import org.jetbrains.kotlinx.lincheck.execution.ExecutionScenario;
 import org.jetbrains.lincheck.datastructures.verifier.AbstractLTSVerifier;
@@ -12,7 +12,8 @@ import org.jetbrains.lincheck.datastructures.verifier.LTS;
 import org.jetbrains.lincheck.datastructures.verifier.LinearizabilityVerifier;
 import org.jetbrains.lincheck.datastructures.verifier.VerifierContext;
 import org.jetbrains.lincheck.jvm.agent.InstrumentationMode;
-import org.jetbrains.lincheck.jvm.agent.LincheckInstrumentationKt;
+import org.jetbrains.lincheck.jvm.agent.LincheckClassFileTransformer;
+import org.jetbrains.lincheck.jvm.agent.LincheckInstrumentation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +32,15 @@ final class BoundedVerifier extends AbstractLTSVerifier {
 
     private record Position(LTS.State state, List<Integer> executed) {}
 
-    // The verifier needs classes that Lincheck's agent adds to the JVM. It needs no instrumentation, so the agent is
-    // removed at once, and does not slow the classes that are loaded later.
+    // The verifier needs Lincheck's agent, but no instrumentation. Only the transformer is removed, because uninstall()
+    // redefines every class, which takes minutes in a large process. Each planted mistake loads this class again.
     static {
-        LincheckInstrumentationKt.withLincheckJavaAgent(InstrumentationMode.STRESS, () -> Unit.INSTANCE);
+        LincheckInstrumentation agent = LincheckInstrumentation.INSTANCE;
+        if (!agent.isInitialized()) {
+            agent.attachJavaAgentDynamically(null);
+            agent.install(InstrumentationMode.STRESS);
+            Objects.requireNonNull(agent.getInstrumentation()).removeTransformer(LincheckClassFileTransformer.INSTANCE);
+        }
     }
 
     private final LinearizabilityVerifier lincheck;
