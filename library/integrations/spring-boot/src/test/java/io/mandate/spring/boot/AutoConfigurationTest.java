@@ -3,6 +3,7 @@ package io.mandate.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.Election;
 import io.mandate.election.Term;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.micrometer.ElectionMetrics;
@@ -10,6 +11,7 @@ import io.mandate.server.FreePorts;
 import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.spring.boot.Instances.Journal;
 import io.mandate.spring.boot.autoconfigure.MandateEndpoint;
+import io.mandate.testkit.SimulatedStore;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -134,6 +136,9 @@ class AutoConfigurationTest {
     @Test
     void wrongPropertiesAreReportedWithTheirRemedy() {
         assertReports(onDatabase.withPropertyValues("mandate.electon=x"), "mandate.electon");
+        Elections own = _ -> Election.on(SimulatedStore.inMemory());
+        assertReports(
+                onDatabase.withBean(Elections.class, () -> own).withPropertyValues("mandate.tll=1s"), "mandate.tll");
         assertReports(Instances.runner(), "Set mandate.store.url");
         assertReports(onDatabase.withPropertyValues("mandate.store.url=redis://host"), "add the adapter");
         assertReports(onDatabase.withPropertyValues("mandate.store.url="), "no scheme");
