@@ -334,7 +334,15 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-Xmn256m", "-XX:NewSize=64m", "-XX:NewRatio=1", "@options", "-XX:VMOptionsFile=options"})
+    @ValueSource(
+            strings = {
+                "-Xmx14m",
+                "-Xmn256m",
+                "-XX:NewSize=64m",
+                "-XX:NewRatio=1",
+                "@options",
+                "-XX:VMOptionsFile=options"
+            })
     void aNodeWhoseOptionsMayConflictWithTheCacheGetsNone(String option) throws Exception {
         ShellScript.Outcome outcome = run("""
                 dist/mandate prepare

@@ -185,6 +185,27 @@ class EndOfTermTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStageOfTheRequestMayWaitForAnotherServiceThatAwaitsIt(boolean isLost) {
+        try (Election election = join();
+                Leadership leadership = election.lead().join()) {
+            Term term = leadership.term();
+            CompletableFuture<Boolean> service = term.resignRequested().handle((none, failure) -> true);
+            List<CompletableFuture<?>> stops = List.of(
+                    term.resignRequested().handle((none, failure) -> service.join()),
+                    term.resignRequested().runAfterEither(term.ended(), service::join));
+
+            if (isLost) {
+                lose(term);
+            } else {
+                var _ = election.resign();
+            }
+
+            eventually("the service is stopped", () -> stops.stream().allMatch(CompletableFuture::isDone));
+        }
+    }
+
     /** If the failure came first, the interruption would hit the work's clean-up. */
     @Test
     void workThatWaitsForTheRequestIsInterrupted() {

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.internal.threads.UserCodeExecutor;
+import io.mandate.election.store.Entry;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,13 +64,43 @@ class ShortageOfThreadsTest {
     }
 
     @Test
+    void workIsInterruptedAndItsFuturesCompleteIfItsTermIsLostMeanwhile() {
+        CompletableFuture<Term> leads = new CompletableFuture<>();
+        try (InMemoryStore store = SimulatedStore.inMemory();
+                Election election = join(store)) {
+            election.runInEveryTerm(term -> {
+                if (leads.complete(term)) {
+                    try {
+                        new CountDownLatch(1).await();
+                    } finally {
+                        ran.add("interrupted");
+                    }
+                }
+            });
+            Term term = leads.join();
+            isShort.set(true);
+
+            Entry key = store.list("reports/", 1).toCompletableFuture().join().getFirst();
+            var _ = store.delete(key.key(), key.creation());
+            eventually("the work returns", () -> ran.contains("interrupted"));
+            isShort.set(false);
+
+            eventually("the request fails", () -> term.resignRequested().isCompletedExceptionally());
+        }
+    }
+
+    private Election join(InMemoryStore store) {
+        return Election.on(store.connect())
+                .name("reports")
+                .executor(UserCodeExecutor.direct(threads, threads))
+                .shutdownHook(false)
+                .join();
+    }
+
+    @Test
     void aJobGoesOnAfterARunHasFoundNoThread() {
         try (InMemoryStore store = SimulatedStore.inMemory();
-                Election election = Election.on(store.connect())
-                        .name("reports")
-                        .executor(UserCodeExecutor.direct(threads, threads))
-                        .shutdownHook(false)
-                        .join()) {
+                Election election = join(store)) {
             election.schedule(Schedule.fixedRate(Duration.ofSeconds(1)))
                     .name("tick")
                     .start((term, slot) -> {

@@ -16,24 +16,14 @@ import java.util.concurrent.TimeUnit;
  * The futures that a term shows to its holder. If the term ends without a request to resign, the future of the end
  * completes first, and then the future of the request fails, so that code which awaits either learns of the end.
  *
- * <p>Thread-safe.
+ * <p>A result is delivered again and again, each time on another thread, until all stages have begun. So neither an
+ * executor without a free thread nor a stage that blocks keeps it from a service. Thread-safe.
  */
 public final class TermFutures {
-    /**
-     * How long the user's executor gets to complete a future that the work may wait for, before a thread of the library
-     * completes it. The work may occupy that executor's only thread.
-     */
-    private static final long EXECUTOR_NANOS_MAX = 100_000_000;
-
-    /**
-     * How long a stage of the end may hold up the other stages and the failure of the request. The wait has a limit,
-     * because such a stage may itself wait for a service that awaits the request.
-     */
-    private static final long STAGE_NANOS_MAX = 200_000_000;
+    private static final long REPEAT_NANOS = 100_000_000;
 
     private final TermState term;
     private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
-    private final CompletableFuture<Void> endStages = new CompletableFuture<>();
     private final CompletableFuture<Void> request = new CompletableFuture<>();
     private final SharedFuture<TermEnd> endShown = new SharedFuture<>(end);
     private final SharedFuture<Void> requestShown = new SharedFuture<>(request);
@@ -45,14 +35,23 @@ public final class TermFutures {
     /** Returns the futures of a term whose holder is never asked to resign. The executor completes them. */
     public static TermFutures withoutRequest(TermState term, CompletionStage<TermEnd> end, Executor executor) {
         TermFutures futures = new TermFutures(term);
-        var _ = end.thenAcceptAsync(
-                why -> {
-                    futures.passSlowStageLater(why, executor);
-                    futures.completeEnd(why);
-                    futures.failRequest(why);
-                },
-                executor);
+        var _ = end.thenAcceptAsync(why -> futures.deliverBoth(why, executor), executor);
         return futures;
+    }
+
+    private void deliverBoth(TermEnd why, Executor executor) {
+        var _ = requestShown
+                .delivered()
+                .copy()
+                .orTimeout(REPEAT_NANOS, TimeUnit.NANOSECONDS)
+                .exceptionallyAsync(
+                        _ -> {
+                            deliverBoth(why, executor);
+                            return null;
+                        },
+                        executor);
+        deliverEnd(why);
+        deliverLoss(why);
     }
 
     public CompletableFuture<TermEnd> ended() {
@@ -68,54 +67,47 @@ public final class TermFutures {
     }
 
     public void showEnd(TermEnd why, Scheduler loop, UserCodeExecutor workers) {
-        show(end, () -> completeEnd(why), loop, workers);
+        show(endShown, () -> deliverEnd(why), CompletableFuture.completedFuture(null), loop, workers);
     }
 
     public void showRequest(Scheduler loop, UserCodeExecutor workers) {
-        show(request, () -> request.complete(null), loop, workers);
+        show(requestShown, this::deliverRequest, CompletableFuture.completedFuture(null), loop, workers);
     }
 
-    private static void show(CompletableFuture<?> future, Runnable complete, Scheduler loop, UserCodeExecutor workers) {
-        loop.repeatUntil(future, EXECUTOR_NANOS_MAX, () -> workers.executeElsewhere(complete));
-        workers.execute(complete);
-    }
-
-    /** Fails the request when the stages of the end have returned, or when all have begun and one is slow. */
     public void showLoss(TermEnd why, Scheduler loop, UserCodeExecutor workers) {
-        loop.repeatUntil(request, STAGE_NANOS_MAX, () -> workers.executeElsewhere(() -> failRequest(why)));
-        var _ = endStages.thenRun(() -> workers.execute(() -> failRequest(why)));
+        show(requestShown, () -> deliverLoss(why), endShown.delivered(), loop, workers);
     }
 
-    private void passSlowStageLater(TermEnd why, Executor executor) {
-        var _ = endStages
-                .copy()
-                .orTimeout(STAGE_NANOS_MAX, TimeUnit.NANOSECONDS)
-                .exceptionallyAsync(
-                        _ -> {
-                            if (!request.isDone()) {
-                                passSlowStageLater(why, executor);
-                                failRequest(why);
-                            }
-                            return null;
-                        },
-                        executor);
+    /** Never throws, because the loop calls it in the midst of ending a term. */
+    private static void show(
+            SharedFuture<?> shown,
+            Runnable deliver,
+            CompletableFuture<?> due,
+            Scheduler loop,
+            UserCodeExecutor workers) {
+        loop.repeatUntil(shown.delivered(), REPEAT_NANOS, () -> {
+            if (due.isDone()) {
+                workers.executeElsewhere(deliver);
+            }
+        });
+        // If no thread can be started, this stage fails, and the repetitions take over.
+        var _ = due.thenRun(() -> workers.execute(deliver));
     }
 
-    private void completeEnd(TermEnd why) {
-        if (end.complete(why)) {
-            endStages.complete(null);
-        }
-    }
-
-    /**
-     * First runs the stages of the end that still wait behind a slow one, because a stage on either future would
-     * otherwise see the failure. A cancellation ends only the coroutine that awaits the request, where another failure
-     * would end its scope.
-     */
-    private void failRequest(TermEnd why) {
-        completeEnd(why);
+    private void deliverEnd(TermEnd why) {
+        end.complete(why);
         endShown.completeViews();
+    }
+
+    private void deliverRequest() {
+        request.complete(null);
+        requestShown.completeViews();
+    }
+
+    /** A cancellation ends only the coroutine that awaits the request, where another failure would end its scope. */
+    private void deliverLoss(TermEnd why) {
         String text = term + " has ended without a request to resign: " + why;
         request.completeExceptionally(new CancellationException(text).initCause(new TermEndedException(text, why)));
+        requestShown.completeViews();
     }
 }

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
  * that relies on this one would change its behaviour unnoticed, and could deadlock or repeat work.
  */
 public final class RemovedProperty {
-    private static final String NAME = "mandate.behave-like";
+    public static final String NAME = "mandate.behave-like";
 
     private RemovedProperty() {}
 

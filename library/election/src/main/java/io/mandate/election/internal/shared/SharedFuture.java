@@ -27,6 +27,7 @@ public final class SharedFuture<T extends @Nullable Object> {
     private static final int PINNED = 64;
 
     private final CompletableFuture<T> source;
+    private final CompletableFuture<Void> delivered = new CompletableFuture<>();
     private int pinned;
 
     /** The views on which stages or threads may depend, the oldest first. */
@@ -111,6 +112,12 @@ public final class SharedFuture<T extends @Nullable Object> {
             held = new ArrayList<>();
             batches.clear();
         }
+        delivered.complete(null);
+    }
+
+    /** Returns a future that completes when all views have the result, and all their stages have begun. */
+    public CompletableFuture<Void> delivered() {
+        return delivered;
     }
 
     private final class View extends OrderedFuture<T> {

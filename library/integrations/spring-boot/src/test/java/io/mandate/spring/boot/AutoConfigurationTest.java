@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.Election;
 import io.mandate.election.Term;
+import io.mandate.election.internal.shared.RemovedProperty;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.micrometer.ElectionMetrics;
 import io.mandate.server.FreePorts;
@@ -136,9 +137,6 @@ class AutoConfigurationTest {
     @Test
     void wrongPropertiesAreReportedWithTheirRemedy() {
         assertReports(onDatabase.withPropertyValues("mandate.electon=x"), "mandate.electon");
-        Elections own = _ -> Election.on(SimulatedStore.inMemory());
-        assertReports(
-                onDatabase.withBean(Elections.class, () -> own).withPropertyValues("mandate.tll=1s"), "mandate.tll");
         assertReports(Instances.runner(), "Set mandate.store.url");
         assertReports(onDatabase.withPropertyValues("mandate.store.url=redis://host"), "add the adapter");
         assertReports(onDatabase.withPropertyValues("mandate.store.url="), "no scheme");
@@ -153,6 +151,19 @@ class AutoConfigurationTest {
                         .withClassLoader(new FilteredClassLoader("io.netty")),
                 "netty.version");
         assertReports(onDatabase.withPropertyValues("mandate.store.uri=etcd://host"), "mandate.store.uri");
+    }
+
+    @Test
+    void anApplicationWithItsOwnElectionsMayHaveItsOwnPropertiesButNotTheRemovedOne() {
+        Elections own = _ -> Election.on(SimulatedStore.inMemory());
+        ApplicationContextRunner application = onDatabase.withBean(Elections.class, () -> own);
+
+        application
+                .withPropertyValues("mandate.prefix=eu")
+                .run(context -> assertThat(context).hasNotFailed());
+        application
+                .withPropertyValues(RemovedProperty.NAME + "=0.0.5")
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("has been removed"));
     }
 
     private static void assertReports(ApplicationContextRunner application, String text) {

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.ElectionRuntime;
+import io.mandate.election.internal.shared.RemovedProperty;
 import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.micrometer.ElectionMetrics;
@@ -107,7 +108,7 @@ public class MandateAutoConfiguration {
 
     @Bean
     UnusedElections mandateUnusedElections(MandateProperties properties, ApplicationContext context) {
-        MandateProperties.refuseUnknown(context.getEnvironment());
+        RemovedProperty.refuse(context.getEnvironment()::containsProperty);
         return new UnusedElections(properties.elections().keySet(), context);
     }
 
@@ -121,6 +122,7 @@ public class MandateAutoConfiguration {
             ObjectProvider<MoveAtStart> moves,
             ObjectProvider<NextStore> nextStores,
             ApplicationContext context) {
+        MandateProperties.refuseUnknown(context.getEnvironment());
         PropertyWarnings.log(context);
         Executor threads = context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false)
                 ? new VirtualThreadTaskExecutor(THREADS)

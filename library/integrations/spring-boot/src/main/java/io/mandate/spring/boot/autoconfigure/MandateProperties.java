@@ -2,7 +2,6 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
-import io.mandate.election.internal.shared.RemovedProperty;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.internal.CompositeDurations;
 import java.time.Duration;
@@ -87,7 +86,6 @@ public record MandateProperties(
      * election. Sections such as {@code mandate.store} are checked by their own properties classes.
      */
     static void refuseUnknown(Environment environment) {
-        RemovedProperty.refuse(environment::containsProperty);
         List<ConfigurationPropertySource> sources = new ArrayList<>();
         ConfigurationPropertySources.get(environment)
                 .forEach(source -> sources.add(source.filter(
