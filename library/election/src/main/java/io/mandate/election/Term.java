@@ -96,7 +96,7 @@ public final class Term {
      * catch it if that coroutine is to lead again. Each call returns a future of its own, which you may cancel or give
      * a timeout.
      *
-     * <p>The failure waits for the stages of {@code ended()}, but for none longer than 100 ms. A stage may run when the
+     * <p>The failure waits for the stages of {@code ended()}, but for none longer than 200 ms. A stage may run when the
      * candidate's next term has begun, so let it stop only what belongs to its own term.
      */
     public CompletableFuture<Void> resignRequested() {

@@ -9,6 +9,7 @@ import io.mandate.election.store.Entry;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -78,6 +79,7 @@ class ShortageOfThreadsTest {
                 }
             });
             Term term = leads.join();
+            eventually("the listener is idle", () -> ran.contains("began " + term.token()));
             isShort.set(true);
 
             Entry key = store.list("reports/", 1).toCompletableFuture().join().getFirst();
@@ -86,6 +88,7 @@ class ShortageOfThreadsTest {
             isShort.set(false);
 
             eventually("the request fails", () -> term.resignRequested().isCompletedExceptionally());
+            eventually("the listener learns of the end", () -> ran.contains("ended " + term.token()));
         }
     }
 
@@ -93,6 +96,17 @@ class ShortageOfThreadsTest {
         return Election.on(store.connect())
                 .name("reports")
                 .executor(UserCodeExecutor.direct(threads, threads))
+                .listener(new TermListener() {
+                    @Override
+                    public void began(Term term) {
+                        ran.add("began " + term.token());
+                    }
+
+                    @Override
+                    public void ended(Term term, TermEnd why) {
+                        ran.add("ended " + term.token());
+                    }
+                })
                 .shutdownHook(false)
                 .join();
     }
@@ -108,11 +122,11 @@ class ShortageOfThreadsTest {
                         isShort.set(refusals.get() == 0);
                     });
             eventually("a run has found no thread", () -> refusals.get() > 0);
-            int before = ran.size();
+            int before = Collections.frequency(ran, "tick");
 
             isShort.set(false);
 
-            eventually("the job runs again", () -> ran.size() > before);
+            eventually("the job runs again", () -> Collections.frequency(ran, "tick") > before);
         }
     }
 }

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
  * The futures that a term shows to its holder. If the term ends without a request to resign, the future of the end
  * completes first, and then the future of the request fails, so that code which awaits either learns of the end.
  *
- * <p>A result is delivered again and again, each time on another thread, until all stages have begun. So neither an
- * executor without a free thread nor a stage that blocks keeps it from a service. Thread-safe.
+ * <p>Whenever the delivery of a result stalls, another thread goes on with it, until all stages have begun. So neither
+ * an executor without a free thread nor a stage that blocks keeps it from a service. Thread-safe.
  */
 public final class TermFutures {
     private static final long REPEAT_NANOS = 100_000_000;
@@ -86,7 +86,7 @@ public final class TermFutures {
             Scheduler loop,
             UserCodeExecutor workers) {
         loop.repeatUntil(shown.delivered(), REPEAT_NANOS, () -> {
-            if (due.isDone()) {
+            if (due.isDone() && shown.hasStalled()) {
                 workers.executeElsewhere(deliver);
             }
         });

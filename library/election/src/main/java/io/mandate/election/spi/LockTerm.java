@@ -39,7 +39,7 @@ final class LockTerm implements TermState {
     private final TermOrigin origin;
     private final Term term = TermAccess.of(this);
     private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
-    private final TermFutures shown = TermFutures.withoutRequest(this, end, end.defaultExecutor());
+    private final TermFutures shown = TermFutures.withoutRequest(this, end, Thread::startVirtualThread);
     private volatile Expiry expiry;
     private volatile @Nullable Overtime overtime;
     private CompletableFuture<Boolean> timer = new CompletableFuture<>();

@@ -23,7 +23,7 @@ final class PassedTerm implements TermState {
     private final TermOrigin origin;
     private final Instant locked;
     private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
-    private final TermFutures shown = TermFutures.withoutRequest(this, end, end.defaultExecutor());
+    private final TermFutures shown = TermFutures.withoutRequest(this, end, Thread::startVirtualThread);
 
     /**
      * @param locked for a keyed lock, when its text was made, which stands for the time of acquisition;

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ public final class SharedFuture<T extends @Nullable Object> {
 
     private final CompletableFuture<T> source;
     private final CompletableFuture<Void> delivered = new CompletableFuture<>();
+    private final AtomicBoolean hasProgressed = new AtomicBoolean();
     private int pinned;
 
     /** The views on which stages or threads may depend, the oldest first. */
@@ -106,13 +108,23 @@ public final class SharedFuture<T extends @Nullable Object> {
             all = allViews();
         }
         // Stages come last and the newest first, as on one future, because a stage may block.
-        all.stream().filter(view -> view.lastStage == null).forEach(View::takeResult);
-        all.reversed().forEach(View::takeResult);
+        all.stream().filter(view -> view.lastStage == null).forEach(this::complete);
+        all.reversed().forEach(this::complete);
         synchronized (this) {
             held = new ArrayList<>();
             batches.clear();
         }
         delivered.complete(null);
+    }
+
+    private void complete(View view) {
+        hasProgressed.set(true);
+        view.takeResult();
+    }
+
+    /** Whether {@link #completeViews} has reached no further view since the last call of this method. */
+    public boolean hasStalled() {
+        return !hasProgressed.getAndSet(false);
     }
 
     /** Returns a future that completes when all views have the result, and all their stages have begun. */

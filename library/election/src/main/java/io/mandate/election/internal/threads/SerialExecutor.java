@@ -28,6 +28,7 @@ public final class SerialExecutor implements Executor {
         this.threads = threads;
     }
 
+    /** If no thread can be started, this throws, and the callback runs before that of the next call. */
     @Override
     public void execute(Runnable callback) {
         synchronized (waiting) {
@@ -48,7 +49,6 @@ public final class SerialExecutor implements Executor {
             threads.execute(this::drain);
         } catch (RuntimeException | Error noThread) {
             synchronized (waiting) {
-                waiting.remove(callback);
                 running = false;
             }
             throw noThread;

@@ -65,11 +65,18 @@ public final class UserCodeExecutor implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        submitter.execute(() -> submit(task));
+        Submitted submitted = new Submitted(task);
+        try {
+            submitter.execute(() -> submit(submitted));
+        } catch (OutOfMemoryError noThread) {
+            // The caller takes the task as refused, although it may still be queued.
+            submitted.hasBegun.set(true);
+            throw noThread;
+        }
     }
 
-    private void submit(Runnable task) {
-        Submitted submitted = new Submitted(task);
+    private void submit(Submitted submitted) {
+        submitted.by = Thread.currentThread();
         try {
             chosen.execute(submitted);
         } catch (RuntimeException | Error rejected) {
@@ -97,7 +104,7 @@ public final class UserCodeExecutor implements Executor {
     private final class Submitted implements Runnable {
         private final Runnable task;
         private final AtomicBoolean hasBegun = new AtomicBoolean();
-        private volatile @Nullable Thread by = Thread.currentThread();
+        private volatile @Nullable Thread by;
 
         Submitted(Runnable task) {
             this.task = task;

@@ -23,6 +23,7 @@ import io.mandate.election.spi.retry.LogText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class Candidate implements LeaseListener {
     /** How long a term's work may wait for a thread without a warning. */
     public static final long BEGIN_NANOS_MAX = 5_000_000_000L;
 
+    private static final long NO_THREAD_PAUSE_NANOS = 100_000_000;
     private static final Duration DRAIN_DEFAULT = Duration.ofSeconds(30);
 
     private final StoreLoop loop;
@@ -398,7 +400,21 @@ public final class Candidate implements LeaseListener {
                 why);
         history.ended(over.token(), wallTime(), why);
         reports.ended(over.term(), why);
-        callbacks.execute(() -> listener.ended(over.term(), why));
+        try {
+            callbacks.execute(() -> listener.ended(over.term(), why));
+        } catch (OutOfMemoryError noThread) {
+            resumeCallbacks();
+            throw noThread;
+        }
+    }
+
+    /** The listener must learn of a term's end even if no further callback follows. */
+    private void resumeCallbacks() {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        loop.scheduler().repeatUntil(resumed, NO_THREAD_PAUSE_NANOS, () -> {
+            callbacks.execute(() -> {});
+            resumed.complete(null);
+        });
     }
 
     private void left() {
