@@ -3,7 +3,6 @@ package io.mandate.verify.history;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jetbrains.kotlinx.lincheck.execution.ExecutionResult;
 import org.jetbrains.kotlinx.lincheck.execution.ExecutionScenario;
@@ -11,9 +10,6 @@ import org.jetbrains.lincheck.datastructures.verifier.AbstractLTSVerifier;
 import org.jetbrains.lincheck.datastructures.verifier.LTS;
 import org.jetbrains.lincheck.datastructures.verifier.LinearizabilityVerifier;
 import org.jetbrains.lincheck.datastructures.verifier.VerifierContext;
-import org.jetbrains.lincheck.jvm.agent.InstrumentationMode;
-import org.jetbrains.lincheck.jvm.agent.LincheckClassFileTransformer;
-import org.jetbrains.lincheck.jvm.agent.LincheckInstrumentation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,15 +28,8 @@ final class BoundedVerifier extends AbstractLTSVerifier {
 
     private record Position(LTS.State state, List<Integer> executed) {}
 
-    // The verifier needs Lincheck's agent, but no instrumentation. Only the transformer is removed, because uninstall()
-    // redefines every class, which takes minutes in a large process. Each planted mistake loads this class again.
     static {
-        LincheckInstrumentation agent = LincheckInstrumentation.INSTANCE;
-        if (!agent.isInitialized()) {
-            agent.attachJavaAgentDynamically(null);
-            agent.install(InstrumentationMode.STRESS);
-            Objects.requireNonNull(agent.getInstrumentation()).removeTransformer(LincheckClassFileTransformer.INSTANCE);
-        }
+        LincheckAgent.install();
     }
 
     private final LinearizabilityVerifier lincheck;
