@@ -155,7 +155,7 @@ class AutoConfigurationTest {
 
     @Test
     void anApplicationWithItsOwnElectionsMayHaveItsOwnPropertiesButNotTheRemovedOne() {
-        Elections own = _ -> Election.on(SimulatedStore.inMemory());
+        Elections own = name -> Election.on(SimulatedStore.inMemory()).name(name);
         ApplicationContextRunner application = onDatabase.withBean(Elections.class, () -> own);
 
         application
