@@ -4,7 +4,7 @@ import io.mandate.election.Run;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
-import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
+import io.mandate.election.internal.jdbc.sessions.SessionFence;
 import io.mandate.election.internal.jdbc.fence.tables.FenceHome;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;

@@ -1,6 +1,5 @@
 package io.mandate.election.internal.jdbc.sessions;
 
-import io.mandate.election.internal.jdbc.fence.marks.Connections;
 import io.mandate.election.internal.jdbc.pools.SpareConnections;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,6 @@
 package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.internal.Proxies;
-import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,8 +1,5 @@
 package io.mandate.election.internal.jdbc.sessions;
 
-import io.mandate.election.internal.jdbc.fence.marks.FormerLeaders;
-import io.mandate.election.internal.jdbc.fence.marks.OtherLogins;
-import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.pools.SpareConnections;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
 import io.mandate.election.internal.jdbc.sql.MySqlSession;

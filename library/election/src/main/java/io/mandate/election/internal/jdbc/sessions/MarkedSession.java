@@ -2,9 +2,6 @@ package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.Term;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
-import io.mandate.election.internal.jdbc.fence.marks.Connections;
-import io.mandate.election.internal.jdbc.fence.marks.OtherLogins;
-import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.pools.PoolEviction;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.Reconnection;

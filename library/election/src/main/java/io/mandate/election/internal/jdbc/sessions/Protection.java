@@ -1,8 +1,5 @@
 package io.mandate.election.internal.jdbc.sessions;
 
-import io.mandate.election.internal.jdbc.fence.marks.ReadOnlySession;
-import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
-import io.mandate.election.internal.jdbc.fence.marks.Verdict;
 import io.mandate.election.internal.jdbc.pools.PoolEviction;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.Reconnection;

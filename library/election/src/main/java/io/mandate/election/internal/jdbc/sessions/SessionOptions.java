@@ -1,6 +1,5 @@
 package io.mandate.election.internal.jdbc.sessions;
 
-import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.spi.jdbc.SessionUse;
 import java.util.function.BiConsumer;
 import javax.sql.DataSource;

@@ -3,8 +3,6 @@ package io.mandate.election.internal.jdbc.sessions;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
-import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
-import io.mandate.election.internal.jdbc.fence.marks.Verdict;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientException;

@@ -1,6 +1,6 @@
 /**
- * The hidden side of the session guard: which threads work under it, the proxy around their connections, and what is
- * done to a database session while it is borrowed. The package {@code fence.marks} has the protocol of the fence.
+ * The hidden side of the session guard: the protocol of its fence ({@code SessionFence}), the proxy around a job's
+ * connections, and what is done to a database session while it is borrowed.
  */
 @NullMarked
 package io.mandate.election.internal.jdbc.sessions;

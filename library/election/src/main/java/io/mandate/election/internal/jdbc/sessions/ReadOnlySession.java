@@ -1,4 +1,4 @@
-package io.mandate.election.internal.jdbc.fence.marks;
+package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.internal.jdbc.fence.SessionMarks;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
@@ -16,7 +16,7 @@ import java.util.WeakHashMap;
  * Keeps a session read-only while a job has borrowed it, because its login cannot use the fence. A lack of rights alone
  * would not do: the login may have rights on other tables, or write through a function. Not thread-safe.
  */
-public final class ReadOnlySession {
+final class ReadOnlySession {
     /** The driver's sessions that are read-only now, by which a nested borrowing knows that it has nothing to do. */
     private static final Set<Object> SESSIONS =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));

@@ -1,4 +1,4 @@
-package io.mandate.election.internal.jdbc.fence.marks;
+package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;

@@ -1,10 +1,10 @@
-package io.mandate.election.internal.jdbc.fence.marks;
+package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.internal.jdbc.fence.SessionMark;
 import java.sql.SQLException;
 
 /** What a {@link SessionFence} has found for a session that it did not refuse. */
-public sealed interface Verdict {
+sealed interface Verdict {
     /** The session has passed the fence. */
     record Marked(SessionMark mark) implements Verdict {}
 

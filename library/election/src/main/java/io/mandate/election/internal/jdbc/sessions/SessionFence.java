@@ -1,4 +1,4 @@
-package io.mandate.election.internal.jdbc.fence.marks;
+package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
@@ -151,7 +151,7 @@ public final class SessionFence {
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
      * @throws SQLFeatureNotSupportedException with the reason, if the database's sessions cannot be fenced
      */
-    public Verdict pass(Connection connection, @Nullable String home, Connections more, OtherLogins others)
+    Verdict pass(Connection connection, @Nullable String home, Connections more, OtherLogins others)
             throws SQLException {
         SessionMarks marks = OwnSessions.marksOf(connection);
         if (!isInTransaction(connection)) {

@@ -1,4 +1,4 @@
-package io.mandate.election.internal.jdbc.fence.marks;
+package io.mandate.election.internal.jdbc.sessions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * and end the stale sessions that only their own login may end.
  */
 @FunctionalInterface
-public interface OtherLogins {
+interface OtherLogins {
     OtherLogins NONE = own -> List.of();
 
     /**
