@@ -375,7 +375,7 @@
                 <exclude>**/ChangedJobsTest.java</exclude>
                 <exclude>**/EnforcedTablesTest.java</exclude>
                 <exclude>**/JobsAndTheirPoolTest.java</exclude>
-                <exclude>**/KeptRunsTest.java</exclude>
+                <exclude>**/LastingRunsTest.java</exclude>
                 <exclude>**/MoveTest.java</exclude>
                 <exclude>**/PartitionedJobsTest.java</exclude>
               </excludes>

@@ -46,6 +46,8 @@ module io.mandate.election {
             io.mandate.testkit;
     exports io.mandate.election.internal.jdbc.sql to
             io.mandate.testkit;
+    exports io.mandate.election.internal.run to
+            io.mandate.spring.boot;
     exports io.mandate.election.internal.shared to
             io.mandate.server,
             io.mandate.spring.boot,

@@ -12,11 +12,11 @@ import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.StaleTokenException;
-import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.NothingSentException;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.job.UnguardedWriteException;
+import io.mandate.election.spi.FrameworkJobs;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -186,7 +186,7 @@ abstract class RunContract {
         };
         List<Connection> left = new ArrayList<>();
         inPieces(1, pieces -> {
-            FutureTask<Connection> task = new FutureTask<>(GuardedRuns.handOver(work));
+            FutureTask<Connection> task = new FutureTask<>(FrameworkJobs.handOver(work));
             new Thread(task).start();
             left.add(task.get());
         });

@@ -14,9 +14,10 @@ import io.mandate.election.Leadership;
 import io.mandate.election.Term;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.run.Lasting;
+import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.job.Unguarded;
-import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.TimedLock;
 import io.mandate.election.spi.TimedLocks;
 import io.mandate.testkit.InMemoryStore;
@@ -238,10 +239,10 @@ abstract class SessionGuardContract {
                         .shutdownHook(false)
                         .join()) {
             Term first = endedTermOf(own);
-            FrameworkJobs.callLasting(SessionGuard.on(), first, () -> {
+            try (var _ = RunContext.current().enterLasting(first, Lasting.Kind.CALL);
+                    var _ = SessionGuard.on().enter(first)) {
                 work.run(later -> inTermOf(own, later), later -> inTermOf(other, later));
-                return first;
-            });
+            }
         }
     }
 

@@ -4,9 +4,9 @@ import static io.mandate.election.VirtualCandidates.DRAIN_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.internal.shared.integration.ElectionShutdown;
-import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.job.Unguarded;
+import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.time.Duration;
@@ -152,7 +152,7 @@ class TasksAtHandOverTest {
                 Unguarded.run(() -> SessionGuard.handOver(task));
                 return task;
             });
-            GuardedRuns.handOver(task);
+            FrameworkJobs.handOver(task);
             assertThat(logged.all()).isEmpty();
 
             for (int call = 0; call < 2; call++) {

@@ -3,7 +3,6 @@ package io.mandate.election.internal;
 import io.mandate.election.Term;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,21 +38,16 @@ public final class TermLineage {
         members.put(term.token(), new Member(term));
     }
 
-    /** Runs lasting work of a term. */
-    public <T extends @Nullable Object> T callLasting(Term term, Callable<T> work) throws Exception {
-        Member member;
-        synchronized (this) {
-            member = members.computeIfAbsent(term.token(), token -> new Member(term));
-            member.hasLasted = true;
-            member.lastingCalls++;
-        }
-        try {
-            return work.call();
-        } finally {
+    /** Notes that lasting work of a term begins, and returns the action that notes its end. */
+    public synchronized Runnable beginLasting(Term term) {
+        Member member = members.computeIfAbsent(term.token(), token -> new Member(term));
+        member.hasLasted = true;
+        member.lastingCalls++;
+        return () -> {
             synchronized (this) {
                 member.lastingCalls--;
             }
-        }
+        };
     }
 
     public synchronized boolean hasLastingWork(Term term) {

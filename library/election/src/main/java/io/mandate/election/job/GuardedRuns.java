@@ -10,27 +10,21 @@ import io.mandate.election.internal.jdbc.fence.transaction.GuardAccess;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.runs.JobDatabase;
 import io.mandate.election.internal.jdbc.runs.JobRunner;
-import io.mandate.election.internal.jdbc.runs.RunBorrowing;
 import io.mandate.election.internal.jdbc.runs.RunPieces;
-import io.mandate.election.internal.threads.RunPool;
-import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Guards the runs of one job within a framework's transactions. This class is for integrations; applications use
  * {@link JdbcJob} or their framework's annotation.
  *
- * <p>The framework opens the connections of all its data sources through {@link #connect}. While a slot's or piece's
- * transaction is open, a write that would commit outside that transaction then throws an
+ * <p>The framework opens the connections of all its data sources through {@code FrameworkJobs.connect}. While a slot's
+ * or piece's transaction is open, a write that would commit outside that transaction then throws an
  * {@link UnguardedWriteException}, and the run's other transactions are fenced. This class is thread-safe.
  *
  * @apiNote For integrations.
@@ -88,10 +82,8 @@ public final class GuardedRuns {
      *
      * @param guard made by {@link #guardOf}
      * @param dataSource from which the transactions get their connections
-     * @param method is not used
      */
-    public GuardedRuns(
-            JdbcGuard guard, WatchedDataSource dataSource, Transactions transactions, @Nullable Method method) {
+    public GuardedRuns(JdbcGuard guard, WatchedDataSource dataSource, Transactions transactions) {
         this.database = new JobDatabase(
                 dataSource,
                 GuardAccess.resourceOf(guard),
@@ -128,47 +120,6 @@ public final class GuardedRuns {
             owesTables = failure instanceof GuardException;
             throw failure;
         }
-    }
-
-    /**
-     * Opens a connection, and watches it if this thread works for a run or under a {@link SessionGuard}.
-     *
-     * @param source the target of the {@link WatchedDataSource} that was asked
-     * @param open gets the connection from that target
-     */
-    public static Connection connect(DataSource source, Callable<Connection> open) throws Exception {
-        return RunBorrowing.connect(source, open);
-    }
-
-    /**
-     * Wraps a task that the current thread is about to give to another thread, so that the task stays under the current
-     * run or {@link SessionGuard}. A framework should run the returned task in place of the given one.
-     */
-    public static <T> Callable<T> handOver(Callable<T> task) {
-        return handOver(task, TaskSubmission.undelayed(Duration.ZERO));
-    }
-
-    /** As {@link #handOver(Callable)}, for a framework that knows more of the task and its executor. */
-    public static <T> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
-        return JobRunner.handOver(SessionGuard.handOver(task, submission));
-    }
-
-    /**
-     * Returns work that runs on a thread of a fork-join pool of its own, so that a run within it knows the threads of
-     * its parallel streams. That thread gets the caller's class loader, MDC and interruptions, and no thread-local.
-     */
-    public static RunWork inOwnPool(RunWork work) {
-        return run -> RunPool.run(() -> work.run(run));
-    }
-
-    /**
-     * Refuses a write that a framework would send later for the current thread's run, because the write is meant for
-     * another tenant than the transaction's. Returns the exception to throw.
-     *
-     * @param tenants the text from {@link Transactions#otherTenant}
-     */
-    public static UnguardedWriteException refuseForTenant(String write, String tenants) {
-        return (UnguardedWriteException) JobRunner.refuseForTenant(write, tenants);
     }
 
     /** Runs work in one fenced transaction, unless the slot has committed before. */

@@ -15,6 +15,7 @@ import io.mandate.election.internal.jdbc.runs.RunPieces;
 import io.mandate.election.internal.jdbc.sql.Transaction;
 import io.mandate.election.internal.jdbc.turns.PoolShare;
 import io.mandate.election.internal.jobs.driver.ElectionCheck;
+import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.shared.integration.JobOwner;
 import io.mandate.election.internal.threads.RunPool;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
@@ -103,7 +104,8 @@ public final class JdbcJob {
         return Proxies.of(WatchedDataSource.class, (method, arguments) -> switch (method.getName()) {
             case "unwatched" -> dataSource;
             case "getConnection" ->
-                GuardedRuns.connect(dataSource, () -> (Connection) Proxies.forward(dataSource, method, arguments));
+                RunContext.current()
+                        .connect(dataSource, () -> (Connection) Proxies.forward(dataSource, method, arguments));
             default -> Proxies.forward(dataSource, method, arguments);
         });
     }
@@ -246,7 +248,6 @@ public final class JdbcJob {
             }
         };
         return new Guarded(
-                JobOwner.read(name, guard).check(),
-                inRuns.apply(new GuardedRuns(guard, dataSource, transactions, null)));
+                JobOwner.read(name, guard).check(), inRuns.apply(new GuardedRuns(guard, dataSource, transactions)));
     }
 }

@@ -4,16 +4,18 @@ import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
+import io.mandate.election.internal.jdbc.runs.JobRunner;
+import io.mandate.election.internal.jdbc.sessions.GuardedSessions;
+import io.mandate.election.internal.jdbc.sessions.Logins;
 import io.mandate.election.internal.jdbc.sessions.SessionFence;
 import io.mandate.election.internal.jdbc.sessions.SessionFence.Settings;
-import io.mandate.election.internal.jdbc.runs.JobRunner;
-import io.mandate.election.internal.jdbc.sessions.GuardScope;
-import io.mandate.election.internal.jdbc.sessions.Logins;
 import io.mandate.election.internal.jdbc.sessions.SessionOptions;
 import io.mandate.election.internal.jdbc.sql.SqlName;
+import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.spi.jdbc.SessionUse;
 import io.mandate.election.spi.jdbc.TaskSubmission;
+import io.mandate.election.spi.jdbc.ThreadScope;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -174,7 +176,14 @@ public final class SessionGuard {
      * a {@link JdbcJob}, which has its own fence, the work is just called.
      */
     public <T extends @Nullable Object> T call(Term term, Callable<T> work) throws Exception {
-        return call(term, false, work);
+        try (var _ = enter(term)) {
+            return work.call();
+        }
+    }
+
+    /** As {@link #call}, for the work that this thread does until it closes the scope. */
+    public ThreadScope enter(Term term) {
+        return enter(term, false);
     }
 
     /**
@@ -187,13 +196,20 @@ public final class SessionGuard {
      * job that has outgrown its lock would end each other's runs for ever.
      */
     public <T extends @Nullable Object> T callWithinLock(Term term, Callable<T> work) throws Exception {
-        return call(term, true, work);
+        try (var _ = enterWithinLock(term)) {
+            return work.call();
+        }
     }
 
-    private <T extends @Nullable Object> T call(Term term, boolean isWithinLock, Callable<T> work) throws Exception {
+    /** As {@link #callWithinLock}, for the work that this thread does until it closes the scope. */
+    public ThreadScope enterWithinLock(Term term) {
+        return enter(term, true);
+    }
+
+    private ThreadScope enter(Term term, boolean isWithinLock) {
         return JobRunner.isRunning()
-                ? work.call()
-                : GuardScope.current().call(term, new SessionOptions(settings, logins, observer), isWithinLock, work);
+                ? ThreadScope.NONE
+                : GuardedSessions.enter(term, new SessionOptions(settings, logins, observer), isWithinLock);
     }
 
     /**
@@ -208,7 +224,7 @@ public final class SessionGuard {
      * timeout. A task that takes longer stays guarded, so it is refused once a successor has used the database.
      */
     public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task) {
-        if (!GuardScope.current().isActive() && !Unguarded.isDeclared()) {
+        if (RunContext.current().sessions() == null && !Unguarded.isDeclared()) {
             NO_GUARD.log();
         }
         return handOver(task, TaskSubmission.undelayed(Duration.ZERO));
@@ -219,11 +235,11 @@ public final class SessionGuard {
      * wraps the tasks of all threads, so a thread without a guard causes no warning.
      */
     public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
-        return Unguarded.isDeclared() ? task : GuardScope.current().handOver(task, submission);
+        return RunContext.current().forTask(task, submission, false);
     }
 
     /** Returns whether this thread works under a session guard, or in a run of a {@link JdbcJob}. */
     public static boolean isActive() {
-        return GuardScope.current().isActive() || JobRunner.isRunning();
+        return RunContext.current().sessions() != null || JobRunner.isRunning();
     }
 }

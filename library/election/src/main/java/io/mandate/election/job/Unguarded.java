@@ -1,6 +1,7 @@
 package io.mandate.election.job;
 
-import io.mandate.election.internal.jdbc.runs.Declaration;
+import io.mandate.election.internal.jdbc.runs.JobRunner;
+import io.mandate.election.internal.run.RunContext;
 import java.util.concurrent.Callable;
 
 /**
@@ -20,16 +21,20 @@ public final class Unguarded {
      * commit.
      */
     public static void run(Runnable work) {
-        Declaration.run(work);
+        try (var _ = JobRunner.enterUnguarded()) {
+            work.run();
+        }
     }
 
     /** As {@link #run}, for work that has a result or throws checked exceptions. */
     public static <T> T call(Callable<T> work) throws Exception {
-        return Declaration.call(work);
+        try (var _ = JobRunner.enterUnguarded()) {
+            return work.call();
+        }
     }
 
     /** Returns whether this thread is within {@link #run}. */
     public static boolean isDeclared() {
-        return Declaration.ofThisThread().isMade();
+        return RunContext.current().isUnguarded();
     }
 }

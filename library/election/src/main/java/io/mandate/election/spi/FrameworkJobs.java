@@ -1,29 +1,31 @@
 package io.mandate.election.spi;
 
 import io.mandate.election.Run;
+import io.mandate.election.RunWork;
 import io.mandate.election.Schedule;
-import io.mandate.election.Term;
-import io.mandate.election.TermEnd;
-import io.mandate.election.internal.TermAccess;
+import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.elections.runtime.ScheduleAccess;
-import io.mandate.election.internal.jdbc.sessions.GuardScope;
-import io.mandate.election.internal.jdbc.sessions.LastingWork;
+import io.mandate.election.internal.jdbc.runs.JobRunner;
 import io.mandate.election.internal.jobs.rules.TriggerSlots;
 import io.mandate.election.internal.jobs.triggers.BorrowedThread;
-import io.mandate.election.job.SessionGuard;
+import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.internal.threads.RunPool;
+import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.trigger.JobTrigger;
+import java.sql.Connection;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
+import javax.sql.DataSource;
 
 /**
- * Helpers for a job that stays with a framework's scheduler, which computes its times and runs it on its own threads.
- * Such a run <em>lasts</em>: neither the close of its schedule nor the end of its term interrupts it, and the
- * candidate's next term takes it over, with the sessions that it has under a {@link SessionGuard}. It is interrupted
- * when another candidate begins a run of the job. When the framework shuts down, the run has as long as the framework
- * waits for it. This class is thread-safe.
+ * What a framework needs to run jobs: a schedule that it computes, its own threads, and a way to show the guards its
+ * connections and tasks. This class is thread-safe.
+ *
+ * <p>The run of a job with the framework's {@link #schedule} <em>lasts</em>: neither the close of its schedule nor the
+ * end of its term interrupts it, and the candidate's next term takes it over. It is interrupted when another candidate
+ * begins a run of the job. When the framework shuts down, the run has as long as the framework waits for it.
  *
  * @apiNote For integrations.
  */
@@ -31,8 +33,8 @@ public final class FrameworkJobs {
     private FrameworkJobs() {}
 
     /**
-     * Returns the schedule of such a job. Its slots are at least {@link Schedule#PERIOD_MIN} apart. The job must keep
-     * the default policies, and must have no partitions.
+     * Returns the schedule of a job whose times the framework computes. Its slots are at least
+     * {@link Schedule#PERIOD_MIN} apart. The job must keep the default policies, and must have no partitions.
      */
     public static Schedule schedule(JobTrigger trigger) {
         return ScheduleAccess.of(new TriggerSlots(Objects.requireNonNull(trigger, "trigger")));
@@ -50,50 +52,41 @@ public final class FrameworkJobs {
     }
 
     /**
-     * As {@link SessionGuard#call}, for lasting work, within such a run or outside one. The candidate's later terms
-     * neither end nor refuse the sessions of the work and of its tasks, until another candidate has used one of their
-     * databases.
+     * Opens a connection, and guards it if this thread works for an exactly-once job or under a session guard.
+     *
+     * @param source the target of the watched data source that was asked
+     * @param open gets the connection from that target
      */
-    public static <T extends @Nullable Object> T callLasting(SessionGuard guard, Term term, Callable<T> work)
-            throws Exception {
-        return TermAccess.stateOf(term)
-                .lineage()
-                .callLasting(
-                        term, () -> guard.call(term, () -> GuardScope.current().callLasting(term, work)));
+    public static Connection connect(DataSource source, Callable<Connection> open) throws Exception {
+        return RunContext.current().connect(source, open);
+    }
+
+    /** Returns a task to run on another thread in place of the given one, which stays under this thread's guards. */
+    public static <T> Callable<T> handOver(Callable<T> task) {
+        return handOver(task, TaskSubmission.undelayed(Duration.ZERO));
+    }
+
+    /** As {@link #handOver(Callable)}, for a framework that knows more of the task and its executor. */
+    public static <T> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
+        return RunContext.current().forTask(task, submission, true);
     }
 
     /**
-     * Returns the term of the {@link #callLasting} to which this thread belongs, also as a task that was handed over.
-     * The result is empty outside such work, and once the term {@linkplain #isReplaced is replaced}.
+     * Returns work that runs on a thread of a fork-join pool of its own, so that an exactly-once run within it knows
+     * the threads of its parallel streams. That thread gets the caller's class loader, MDC and interruptions, and no
+     * thread-local.
      */
-    public static Optional<Term> lastingTerm() {
-        return GuardScope.current().lasting().map(LastingWork::term).filter(term -> !isReplaced(term));
-    }
-
-    /** Whether this thread runs a task of lasting work that has returned. */
-    public static boolean hasOutlivedItsWork() {
-        return GuardScope.current().lasting().filter(LastingWork::isOutlived).isPresent();
-    }
-
-    /** Whether a term has lasting work or tasks of it, on any thread. */
-    public static boolean hasLastingWork(Term term) {
-        return TermAccess.stateOf(term).lineage().hasLastingWork(term);
+    public static RunWork inOwnPool(RunWork work) {
+        return run -> RunPool.run(() -> work.run(run));
     }
 
     /**
-     * Returns the variable that holds a thread's session guards. A framework that resumes work on another thread, as
-     * coroutines do, copies its value there, and restores the former value when the work is suspended.
+     * Refuses a write that a framework would send later for this thread's exactly-once run, because the write is meant
+     * for another tenant than the transaction's. Returns the exception to throw.
+     *
+     * @param tenants a text that names both tenants
      */
-    public static ThreadLocal<?> guardsOfThread() {
-        return GuardScope.variable();
-    }
-
-    /**
-     * Whether the term was given up, or a later leader on another instance is known to have used a guarded database or
-     * to run the job.
-     */
-    public static boolean isReplaced(Term term) {
-        return TermAccess.stateOf(term).lineage().isReplaced(term)
-                || (term.ended().isDone() && term.ended().join() == TermEnd.RESIGNED);
+    public static GuardException refuseForTenant(String write, String tenants) {
+        return JobRunner.refuseForTenant(write, tenants);
     }
 }

@@ -8,6 +8,7 @@ import io.mandate.election.RunWork;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.internal.Proxies;
+import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -41,7 +42,7 @@ class JdbcJobTest {
     }
 
     private static void run(RunWork job) throws Exception {
-        GuardedRuns.inOwnPool(job).run(new Run(FixedTerm.of(1), "bill", Instant.EPOCH, 1, false));
+        FrameworkJobs.inOwnPool(job).run(new Run(FixedTerm.of(1), "bill", Instant.EPOCH, 1, false));
     }
 
     private static void insert(Connection connection, int id) throws SQLException {
@@ -159,8 +160,8 @@ class JdbcJobTest {
         List<Callable<Integer>> late = new ArrayList<>();
         RunWork job = JdbcJob.guarded("bill", database, (connection, slot) -> {
             onOtherThread(() -> insertApart(1));
-            late.add(GuardedRuns.handOver(() -> insertApart(3)));
-            onOtherThread(GuardedRuns.handOver(() -> insertApart(2)));
+            late.add(FrameworkJobs.handOver(() -> insertApart(3)));
+            onOtherThread(FrameworkJobs.handOver(() -> insertApart(2)));
         });
 
         assertThatThrownBy(() -> run(job)).isInstanceOf(UnguardedWriteException.class);

@@ -4,7 +4,7 @@ import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.internal.LockRequests;
 import io.mandate.election.internal.OutsideEffects;
-import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.spi.FrameworkJobs;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ final class Instance {
                         // Make an exactly-once job stay on this thread. It would otherwise move to its own pool, where
                         // the
                         // thread-local is not set.
-                        GuardedRuns.inOwnPool(same -> {
+                        FrameworkJobs.inOwnPool(same -> {
                                     OF_THREAD.set(this);
                                     LockRequests.follow(request -> locks.requested(request.lock(), request::isHeld));
                                     OutsideEffects.watchThisThread(piece -> before(

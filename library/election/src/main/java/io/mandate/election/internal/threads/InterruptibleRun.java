@@ -1,9 +1,12 @@
 package io.mandate.election.internal.threads;
 
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
 
 /**
  * One run of users' work on a thread of an executor. An interruption reaches the work only, and never what the thread
@@ -23,6 +26,10 @@ public final class InterruptibleRun implements Runnable {
 
     private final WorkThreads threads;
     private final Work work;
+
+    /** The entries that the work gets in its MDC, beside those that its thread has. */
+    private Map<String, String> logged = Map.of();
+
     private final Consumer<@Nullable Throwable> returned;
     private @Nullable Thread thread;
     private volatile boolean interrupted;
@@ -42,10 +49,11 @@ public final class InterruptibleRun implements Runnable {
 
     /**
      * Returns a run with which another thread does the rest of this thread's work. Interruptions of this thread's run
-     * go to the new run instead.
+     * go to the new run instead, whose work also gets this thread's MDC.
      */
     public static InterruptibleRun continuing(Work rest, Consumer<@Nullable Throwable> returned) {
         InterruptibleRun next = new InterruptibleRun(new WorkThreads("a job"), rest, returned);
+        next.logged = Objects.requireNonNullElse(MDC.getCopyOfContextMap(), Map.of());
         if (CURRENT.isBound()) {
             InterruptibleRun first = CURRENT.get();
             synchronized (first) {
@@ -68,6 +76,7 @@ public final class InterruptibleRun implements Runnable {
         }
         Throwable thrown = null;
         threads.entered();
+        logged.forEach(MDC::put);
         try {
             ScopedValue.where(CURRENT, this).call(() -> {
                 work.run();
@@ -76,6 +85,7 @@ public final class InterruptibleRun implements Runnable {
         } catch (Throwable failed) {
             thrown = failed;
         } finally {
+            logged.keySet().forEach(MDC::remove);
             threads.left();
         }
         synchronized (this) {

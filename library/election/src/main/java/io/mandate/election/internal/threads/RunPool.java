@@ -1,14 +1,11 @@
 package io.mandate.election.internal.threads;
 
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.MDC;
 
 /**
  * A fork-join pool that serves one run of a job. A parallel stream uses the pool of the thread that evaluates it. So if
@@ -77,14 +74,14 @@ public final class RunPool extends ForkJoinPool {
             work.run();
             return;
         }
-        Map<String, String> context = Objects.requireNonNullElse(MDC.getCopyOfContextMap(), Map.of());
+
         AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
         CountDownLatch returned = new CountDownLatch(1);
         RunPool pool = new RunPool(Thread.currentThread());
         InterruptibleRun moved = InterruptibleRun.continuing(
                 () -> {
                     pool.first = Thread.currentThread();
-                    MDC.setContextMap(context);
+
                     work.run();
                 },
                 failure -> {

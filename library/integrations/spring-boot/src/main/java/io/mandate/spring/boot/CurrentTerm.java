@@ -1,7 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.Term;
-import io.mandate.spring.boot.internal.calls.TermScope;
+import io.mandate.election.internal.run.RunContext;
 
 /**
  * Gives access to the term in which the current thread works. A term is available in {@link LeaderOnly},
@@ -23,12 +23,11 @@ public final class CurrentTerm {
      * @throws IllegalStateException if the current thread is in none of the places that have a term
      */
     public static Term get() {
-        TermScope current = TermScope.INNERMOST.get();
-        if (current == null) {
-            throw new IllegalStateException(
-                    "this thread has no current term: call a @LeaderOnly method of another bean, or pass"
-                            + " the term to this thread");
-        }
-        return current.term();
+        return RunContext.current()
+                .terms()
+                .innermost()
+                .orElseThrow(() -> new IllegalStateException(
+                        "this thread has no current term: call a @LeaderOnly method of another bean, or pass"
+                                + " the term to this thread"));
     }
 }

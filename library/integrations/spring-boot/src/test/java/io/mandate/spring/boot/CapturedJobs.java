@@ -2,7 +2,7 @@ package io.mandate.spring.boot;
 
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
-import io.mandate.spring.boot.internal.JobObserver;
+import io.mandate.spring.boot.internal.checks.JobObserver;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.sql.Connection;
 import java.time.Instant;
@@ -15,7 +15,7 @@ final class CapturedJobs implements JobObserver {
     private final Map<String, RunWork> jobs = new ConcurrentHashMap<>();
 
     @Override
-    public void declared(String election, String job, RunWork work, Policies policies, boolean isGuardedAsItIs) {
+    public void declared(String election, String job, RunWork work, Policies policies, boolean isSessionGuarded) {
         jobs.put(job, work);
     }
 

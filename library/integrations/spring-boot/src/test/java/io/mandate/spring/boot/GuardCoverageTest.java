@@ -101,7 +101,7 @@ class GuardCoverageTest {
         assertThat(log).contains("lock-in-transaction-not-guarded election=shedlock/inside");
     }
 
-    static class KeptSchedule {
+    static class PlainSchedule {
         @Scheduled(cron = "@daily")
         @LeaderOnly
         public void archive() {}
@@ -112,12 +112,12 @@ class GuardCoverageTest {
 
     @Test
     void aScheduledMethodOfTheLeaderIsLoggedIfThePropertySeemsToCoverIt(CapturedOutput log) {
-        instances.start("", Database.class, KeptSchedule.class);
+        instances.start("", Database.class, PlainSchedule.class);
         assertThat(log).doesNotContain("scheduled-method-not-guarded");
 
-        instances.start(GUARDED, Database.class, KeptSchedule.class);
+        instances.start(GUARDED, Database.class, PlainSchedule.class);
         assertThat(log)
-                .contains("scheduled-method-not-guarded method=" + KeptSchedule.class.getName() + ".archive")
+                .contains("scheduled-method-not-guarded method=" + PlainSchedule.class.getName() + ".archive")
                 .doesNotContain("onRequest");
     }
 

@@ -6,7 +6,7 @@ import io.mandate.spring.boot.autoconfigure.GuardProperties;
 import io.mandate.spring.boot.autoconfigure.MandateProperties;
 import io.mandate.spring.boot.autoconfigure.MoveProperties;
 import io.mandate.spring.boot.autoconfigure.StoreProperties;
-import io.mandate.spring.boot.internal.JobSettings;
+import io.mandate.spring.boot.internal.properties.JobSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -11,12 +11,17 @@ import java.lang.reflect.Method;
  * is not public, and because Spring's dependencies clash with those of a node.
  */
 public final class StarterWork {
-    public static final String CLASS = "io.mandate.spring.boot.internal.annotations.LeaderWork";
+    public static final String CLASS = "io.mandate.spring.boot.internal.candidates.LeaderWork";
+
+    /** The name in 59c33af1, whose jars write that release's fixture. */
+    private static final String RELEASED_CLASS = "io.mandate.spring.boot.internal.annotations.LeaderWork";
 
     private final Object work;
 
     public StarterWork(LeaseStore store, String election, String... names) throws ReflectiveOperationException {
-        Constructor<?> constructor = Class.forName(CLASS).getDeclaredConstructor(String.class);
+        boolean isReleased = StarterWork.class.getResource("/" + RELEASED_CLASS.replace('.', '/') + ".class") != null;
+        Constructor<?> constructor =
+                Class.forName(isReleased ? RELEASED_CLASS : CLASS).getDeclaredConstructor(String.class);
         constructor.setAccessible(true);
         work = constructor.newInstance(election);
         call("shareIn", LeaseStore.class, store);

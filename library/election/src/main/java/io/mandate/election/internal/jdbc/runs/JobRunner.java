@@ -5,10 +5,10 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
+import io.mandate.election.spi.jdbc.ThreadScope;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -34,9 +34,9 @@ public record JobRunner(
         return RunThread.ownRun() != null;
     }
 
-    /** Returns a task that works for this thread's run on whichever thread executes it. */
-    public static <T> Callable<T> handOver(Callable<T> task) {
-        return RunThread.handOver(task);
+    /** Declares that this thread's writes leave the guards on purpose, until the scope is closed. */
+    public static ThreadScope enterUnguarded() {
+        return RunThread.enterUnguarded();
     }
 
     /** Returns the exception that refuses a write of this thread's run, which is meant for another tenant. */
@@ -68,10 +68,9 @@ public record JobRunner(
             RunSignals.of(fence.run).ifPresent(RunSignals::countsOnce);
             fence.database.predecessors.endIfPoolIsExhausted(fence.run.term());
             prepare(fence);
-            RunThread.asOwnThread(fence, () -> {
+            try (var _ = RunThread.enterAsOwnThread(fence, RunBorrowing::connect)) {
                 work.run(new RunUnits(fence, inNewTransaction));
-                return fence;
-            });
+            }
         } catch (Exception failure) {
             // Look for the real cause first: frameworks wrap a refusal in their own exceptions, and report a session
             // that a successor has ended as a failed rollback.

@@ -1,34 +1,27 @@
 package io.mandate.election.internal.jdbc.runs;
 
-import io.mandate.election.internal.jdbc.sessions.GuardScope;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
+import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.internal.run.RunGuard;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 
-/** Opens the connections of watched data sources, under whichever guard the borrowing thread works. */
-public final class RunBorrowing {
+/** Opens and watches the connections of the threads that work for the run of an exactly-once job. */
+final class RunBorrowing {
     private RunBorrowing() {}
 
-    /**
-     * Opens a connection, and watches it if this thread works for a run or under a session guard.
-     *
-     * @param source the target of the watched data source that was asked
-     * @param open gets the connection from that target
-     */
-    public static Connection connect(DataSource source, Callable<Connection> open) throws Exception {
-        RunThread thread = RunThread.current();
-        if (thread == null) {
-            return underSessionGuard(source, open);
-        }
+    /** As {@link RunGuard#connect}. A thread other than the run's own may be under a session guard too. */
+    static Connection connect(RunThread thread, DataSource source, Callable<Connection> open) throws Exception {
         boolean isOwn = thread.role() == RunThread.Role.OWN;
         RunFence fence = thread.fence();
         boolean isOfJob = isOwn && fence.database.isOwn(source);
         Runnable endOfUse = isOfJob ? awaitTurn(fence, open) : () -> {};
         try {
-            Connection real = RunThread.unwatched(isOwn ? open : () -> underSessionGuard(source, open));
+            Connection real = RunThread.unwatched(
+                    isOwn ? open : () -> RunContext.current().connect(source, open));
             if (isOfJob) {
                 fence.failures.borrowed();
             }
@@ -42,11 +35,6 @@ public final class RunBorrowing {
             }
             throw failure;
         }
-    }
-
-    private static Connection underSessionGuard(DataSource source, Callable<Connection> open) throws Exception {
-        GuardScope scope = GuardScope.current();
-        return !scope.isActive() || Declaration.ofThisThread().isMade() ? open.call() : scope.connect(source, open);
     }
 
     /** Waits for the run's turn at the pool. An interruption becomes an {@code SQLException}, as it does in a pool. */

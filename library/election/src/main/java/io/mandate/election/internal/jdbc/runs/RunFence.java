@@ -3,6 +3,7 @@ package io.mandate.election.internal.jdbc.runs;
 import io.mandate.election.Run;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
+import io.mandate.election.internal.run.RunContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +50,7 @@ final class RunFence {
     final RunFailures failures;
 
     /** Whether the run's own thread is within {@code Unguarded.run}. */
-    final Declaration declaration = Declaration.ofThisThread();
+    volatile boolean isUnguarded = RunContext.current().isUnguarded();
 
     private volatile boolean isInUnit;
     private volatile boolean isOver;

@@ -10,6 +10,7 @@ import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.writes.CommitTrap;
 import io.mandate.election.internal.jdbc.writes.WriteProbe;
+import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.shared.CallerWarning;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
@@ -49,7 +50,7 @@ final class RunStatements {
      * Whether the connection was borrowed within {@code Unguarded.run}. That is also the case for a connection from a
      * data source that the application has excluded from the guards.
      */
-    private final boolean isLeftOut = Declaration.ofThisThread().isMade();
+    private final boolean isLeftOut = RunContext.current().isUnguarded();
 
     /** The application's read-only hint, which some drivers forget. */
     private boolean readOnly;

@@ -1,8 +1,15 @@
 package io.mandate.election.internal.jdbc.runs;
 
+import io.mandate.election.Term;
 import io.mandate.election.internal.jdbc.runs.StatementRules.Rule;
+import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.internal.run.RunGuard;
 import io.mandate.election.internal.threads.RunPool;
+import io.mandate.election.spi.jdbc.TaskSubmission;
+import io.mandate.election.spi.jdbc.ThreadScope;
+import java.sql.Connection;
 import java.util.concurrent.Callable;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,24 +20,21 @@ import org.jspecify.annotations.Nullable;
  * @param handedIn the unit (the transaction of the slot or a piece) within which this thread's task was handed over;
  *     null if there was none
  */
-record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
+record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn, Borrower borrower) implements RunGuard {
     enum Role {
         OWN,
         TASK,
         STREAM
     }
 
-    private static final ScopedValue<RunThread> CURRENT = ScopedValue.newInstance();
-    private static final ScopedValue<Boolean> UNWATCHED = ScopedValue.newInstance();
+    /** Opens the connections of such a thread. */
+    interface Borrower {
+        Connection connect(RunThread thread, DataSource source, Callable<Connection> open) throws Exception;
+    }
 
     /** Returns this thread's part in a run; null if it works for no run, or is within {@link #unwatched}. */
     static @Nullable RunThread current() {
-        if (UNWATCHED.isBound()) {
-            return null;
-        } else if (CURRENT.isBound()) {
-            return CURRENT.get();
-        }
-        return RunPool.ownerOfThisThread() instanceof RunFence fence ? new RunThread(fence, Role.STREAM, null) : null;
+        return RunContext.current().transactions() instanceof RunThread thread ? thread : null;
     }
 
     /** Returns the run whose own thread this is; null on any other thread, and within {@link #unwatched}. */
@@ -39,9 +43,25 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         return thread != null && thread.role == Role.OWN ? thread.fence : null;
     }
 
-    static <T extends @Nullable Object> T asOwnThread(RunFence fence, Callable<T> work) throws Exception {
-        RunPool.setOwner(fence);
-        return ScopedValue.where(CURRENT, new RunThread(fence, Role.OWN, null)).call(work::call);
+    static ThreadScope enterAsOwnThread(RunFence fence, Borrower borrower) {
+        RunPool.setOwner(new RunThread(fence, Role.STREAM, null, borrower));
+        return RunContext.current()
+                .withTransactions(new RunThread(fence, Role.OWN, null, borrower))
+                .enter();
+    }
+
+    /**
+     * Declares that this thread's writes leave the guards. The threads of a run's parallel streams follow its own
+     * thread.
+     */
+    static ThreadScope enterUnguarded() {
+        RunFence own = ownRun();
+        ThreadScope entered = RunContext.current().unguarded().enter();
+        if (own == null || own.isUnguarded) {
+            return entered;
+        }
+        own.isUnguarded = true;
+        return entered.andThen(() -> own.isUnguarded = false);
     }
 
     /**
@@ -49,33 +69,42 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
      * connections, and for the connections that a watched connection wraps.
      */
     static <T extends @Nullable Object> T unwatched(Callable<T> call) throws Exception {
-        return ScopedValue.where(UNWATCHED, true).call(call::call);
+        return RunContext.current().unwatched().call(call);
     }
 
-    /**
-     * Wraps a task so that it works for this thread's run on whichever thread executes it. A task that a transaction
-     * listener submits is returned unchanged, because it may run late.
-     */
-    static <T> Callable<T> handOver(Callable<T> task) {
-        RunThread giver = current();
-        if (giver == null) {
-            return task;
-        } else if (giver.isDeclared()) {
-            return () -> Declaration.call(task);
+    @Override
+    public Connection connect(DataSource source, Callable<Connection> open) throws Exception {
+        return borrower.connect(this, source, open);
+    }
+
+    /** A task that a transaction listener submits is returned unchanged, because it may run late. */
+    @Override
+    public <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
+        if (isDeclared()) {
+            return () -> {
+                try (var _ = enterUnguarded()) {
+                    return task.call();
+                }
+            };
         }
-        RunFence.Unit unit = giver.rule() == Rule.READS_ONLY ? giver.fence.unit() : null;
-        if (giver.role != Role.TASK && unit == null && !giver.fence.isBetweenPieces()) {
+        RunFence.Unit unit = rule() == Rule.READS_ONLY ? fence.unit() : null;
+        if (role != Role.TASK && unit == null && !fence.isBetweenPieces()) {
             return task;
         }
-        RunThread taker = giver.role == Role.TASK ? giver : new RunThread(giver.fence, Role.TASK, unit);
+        RunThread taker = role == Role.TASK ? this : new RunThread(fence, Role.TASK, unit, borrower);
         // A saturated executor may run the task on the run's own thread, which then keeps its role.
         return () -> ownRun() != null
                 ? task.call()
-                : ScopedValue.where(CURRENT, taker).call(task::call);
+                : RunContext.current().withTransactions(taker).call(task);
+    }
+
+    @Override
+    public boolean covers(Term term) {
+        return fence.run.term() == term;
     }
 
     private boolean isDeclared() {
-        return Declaration.ofThisThread().isMade() || (role == Role.STREAM && fence.declaration.isMade());
+        return RunContext.current().isUnguarded() || (role == Role.STREAM && fence.isUnguarded);
     }
 
     /**

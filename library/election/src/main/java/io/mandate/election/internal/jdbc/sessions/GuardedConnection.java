@@ -79,7 +79,7 @@ final class GuardedConnection {
                 settle();
             } else if (!isSettled) {
                 // A lazy proxy may borrow its real connection in this call, which must not get a second guard.
-                return GuardScope.outside(() -> early.call(method, arguments));
+                return GuardedSessions.outside(() -> early.call(method, arguments));
             }
         } finally {
             lock.unlock();
@@ -118,7 +118,7 @@ final class GuardedConnection {
             }
             if (!isSettled) {
                 // Go outside the guards, because a lazy proxy may borrow its real connection only now.
-                GuardScope.outside(this::establish).holds();
+                GuardedSessions.outside(this::establish).holds();
                 isSettled = true;
             }
         } finally {

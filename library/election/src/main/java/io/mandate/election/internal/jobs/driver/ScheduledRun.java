@@ -91,16 +91,11 @@ final class ScheduledRun {
         MDC.put("mandate.slot", shown.slot().toString());
         MDC.put("mandate.token", Long.toString(shown.term().token()));
         signals.open(shown);
+        Runnable endOfLasting = lasts() ? term.lineage().beginLasting(shown.term()) : () -> {};
         try {
-            if (lasts()) {
-                term.lineage().callLasting(shown.term(), () -> {
-                    job.work.run(shown);
-                    return shown;
-                });
-            } else {
-                job.work.run(shown);
-            }
+            job.work.run(shown);
         } finally {
+            endOfLasting.run();
             signals.close(shown);
             MDC.setContextMap(Objects.requireNonNullElse(before, Map.of()));
         }

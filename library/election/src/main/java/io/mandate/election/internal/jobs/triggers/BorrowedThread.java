@@ -4,12 +4,9 @@ import io.mandate.election.Run;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.threads.InterruptibleRun;
 import java.lang.reflect.UndeclaredThrowableException;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.slf4j.MDC;
 
 /** Moves a run from its own thread, which then only waits, to a thread of a framework's scheduler. */
 public final class BorrowedThread {
@@ -41,9 +38,9 @@ public final class BorrowedThread {
                 throw new InterruptedException("the term has ended before the work began");
             }
             signals.goesOn();
-            Map<String, String> logged = Objects.requireNonNullElse(MDC.getCopyOfContextMap(), Map.of());
-            InterruptibleRun work = InterruptibleRun.continuing(
-                    () -> runLogged(task, logged), thrown -> ended.complete(Optional.ofNullable(thrown)));
+
+            InterruptibleRun work =
+                    InterruptibleRun.continuing(task::run, thrown -> ended.complete(Optional.ofNullable(thrown)));
             rest.complete(() -> {
                 work.run();
                 ended.join().ifPresent(BorrowedThread::rethrow);
@@ -56,16 +53,6 @@ public final class BorrowedThread {
             throw new InterruptedException("the framework has shut down without the run");
         }
         ended.join().ifPresent(BorrowedThread::rethrow);
-    }
-
-    /** Keeps the entries that the framework has put into its thread's MDC. */
-    private static void runLogged(Runnable task, Map<String, String> entries) {
-        entries.forEach(MDC::put);
-        try {
-            task.run();
-        } finally {
-            entries.keySet().forEach(MDC::remove);
-        }
     }
 
     private static void rethrow(Throwable thrown) {

@@ -83,7 +83,7 @@ public final class JobChecks {
         return withTerms(
                 found,
                 instances,
-                checked -> found.isGuardedAsItIs()
+                checked -> found.isSessionGuarded()
                         ? jobs.check.verifyFence(checked, setUp, assertion)
                         : jobs.check.verify(checked, setUp, assertion));
     }

@@ -1,7 +1,7 @@
 package io.mandate.spring.boot.test;
 
 import io.mandate.election.RunWork;
-import io.mandate.spring.boot.internal.JobObserver;
+import io.mandate.spring.boot.internal.checks.JobObserver;
 import io.mandate.testkit.job.JobCheck;
 import java.sql.Connection;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * application's JDBC connections so that a {@link JobCheck} sees their statements. Thread-safe.
  */
 final class ObservedJobs implements JobObserver {
-    record Job(String election, String name, RunWork work, Policies policies, boolean isGuardedAsItIs) {
+    record Job(String election, String name, RunWork work, Policies policies, boolean isSessionGuarded) {
         @Override
         public String toString() {
             return election + "/" + name;
@@ -24,8 +24,8 @@ final class ObservedJobs implements JobObserver {
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
 
     @Override
-    public void declared(String election, String job, RunWork work, Policies policies, boolean isGuardedAsItIs) {
-        jobs.add(new Job(election, job, work, policies, isGuardedAsItIs));
+    public void declared(String election, String job, RunWork work, Policies policies, boolean isSessionGuarded) {
+        jobs.add(new Job(election, job, work, policies, isSessionGuarded));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
-import io.mandate.spring.boot.internal.sessions.GuardReports;
+import io.mandate.spring.boot.internal.jdbc.GuardReports;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

@@ -7,28 +7,30 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.micrometer.ElectionMetrics;
 import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.spring.boot.Elections;
-import io.mandate.spring.boot.GuardedJob;
-import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.MandateConfigurationException;
-import io.mandate.spring.boot.internal.CompositeDurations;
-import io.mandate.spring.boot.internal.JobGuards;
-import io.mandate.spring.boot.internal.JobSettings;
-import io.mandate.spring.boot.internal.JobSettings.SessionGuarding;
-import io.mandate.spring.boot.internal.SessionGuards;
-import io.mandate.spring.boot.internal.WatchedDataSources;
+import io.mandate.spring.boot.internal.annotations.GuardUse;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
-import io.mandate.spring.boot.internal.candidates.LeaderAnnotationsConfiguration;
+import io.mandate.spring.boot.internal.executors.FollowedExecutors;
+import io.mandate.spring.boot.internal.jdbc.JobGuards;
+import io.mandate.spring.boot.internal.jdbc.PoolsBehindProxies;
+import io.mandate.spring.boot.internal.jdbc.SessionGuards;
+import io.mandate.spring.boot.internal.jdbc.WatchedDataSources;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.internal.jpa.SessionAges;
-import io.mandate.spring.boot.internal.sessions.Escapes;
+import io.mandate.spring.boot.internal.properties.CompositeDurations;
+import io.mandate.spring.boot.internal.properties.JobSettings;
+import io.mandate.spring.boot.internal.properties.JobSettings.SessionGuarding;
+import io.mandate.spring.boot.internal.scan.LeaderAnnotationsConfiguration;
+import io.mandate.spring.boot.internal.shedlock.GuardedSchedulerLocks;
+import io.mandate.spring.boot.internal.shedlock.ProviderLocks;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.spring.integration.MandateLockRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.jspecify.annotations.Nullable;
@@ -52,13 +54,13 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Auto-configures the store and the application's candidates. Also adds the beans for JDBC, Micrometer, ShedLock and
@@ -171,6 +173,9 @@ public class MandateAutoConfiguration {
     @ConditionalOnClass(JdbcTemplate.class)
     @EnableConfigurationProperties(GuardProperties.class)
     static class Guards {
+        /** Examines the beans once for all post-processors, when the first of them needs the answer. */
+        record LazyGuardUse(Supplier<GuardUse> found) {}
+
         /**
          * Creates the guards for the application's database. The bean is lazy, so only an application that injects it
          * must have exactly one data source and one transaction manager.
@@ -209,8 +214,30 @@ public class MandateAutoConfiguration {
 
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static WatchedDataSources mandateWatchedDataSources(ListableBeanFactory beans, Environment environment) {
-            return new WatchedDataSources(beans, SessionGuarding.of(environment), Guards::asksForGuard);
+        static LazyGuardUse mandateGuardUse(ListableBeanFactory beans, Environment environment) {
+            return new LazyGuardUse(SingletonSupplier.of(
+                    () -> SessionGuarding.of(environment).guarded() ? GuardUse.OWN_SCHEDULES : GuardUse.of(beans)));
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static WatchedDataSources mandateWatchedDataSources(
+                ListableBeanFactory beans, Environment environment, LazyGuardUse use) {
+            SessionGuarding guarding = SessionGuarding.of(environment);
+            return new WatchedDataSources(
+                    beans, guarding, use.found(), guarding.guarded() ? ProviderLocks::warnOfLockInCode : () -> {});
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static FollowedExecutors mandateFollowedExecutors(LazyGuardUse use) {
+            return new FollowedExecutors(use.found());
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static BeanPostProcessor mandateProviderLocks(Environment environment) {
+            return ProviderLocks.watcher(SessionGuarding.of(environment).guarded());
         }
 
         @Bean
@@ -226,11 +253,6 @@ public class MandateAutoConfiguration {
         static BeanPostProcessor mandateSessionAges() {
             return new SessionAges();
         }
-
-        private static boolean asksForGuard(Method method) {
-            LeaderScheduled job = AnnotatedElementUtils.findMergedAnnotation(method, LeaderScheduled.class);
-            return job != null && (job.guarded() || AnnotatedElementUtils.hasAnnotation(method, GuardedJob.class));
-        }
     }
 
     /**
@@ -239,7 +261,7 @@ public class MandateAutoConfiguration {
      */
     @Configuration(proxyBeanMethods = false)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    @ConditionalOnClass(name = Escapes.SCHEDULER_LOCK)
+    @ConditionalOnClass(name = ProviderLocks.SCHEDULER_LOCK)
     static class SchedulerLocks {
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)

@@ -10,7 +10,7 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RefusedRequestException;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
-import io.mandate.spring.boot.internal.sessions.GuardReports;
+import io.mandate.spring.boot.internal.jdbc.GuardReports;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;

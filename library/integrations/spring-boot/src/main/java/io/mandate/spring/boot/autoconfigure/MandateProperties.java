@@ -3,7 +3,7 @@ package io.mandate.spring.boot.autoconfigure;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.spring.boot.internal.CompositeDurations;
+import io.mandate.spring.boot.internal.properties.CompositeDurations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.spring.boot.Elections;
 import io.mandate.spring.boot.MandateConfigurationException;
-import io.mandate.spring.boot.internal.JobSettings;
+import io.mandate.spring.boot.internal.properties.JobSettings;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;

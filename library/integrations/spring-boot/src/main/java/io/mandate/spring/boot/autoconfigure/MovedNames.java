@@ -3,7 +3,7 @@ package io.mandate.spring.boot.autoconfigure;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
-import io.mandate.spring.boot.internal.sessions.Escapes;
+import io.mandate.spring.boot.internal.shedlock.ProviderLocks;
 import java.lang.reflect.Method;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -28,7 +28,7 @@ final class MovedNames {
     static final String REGISTRY = "locks";
 
     /** The class name of ShedLock's annotation. It is a string, because ShedLock is an optional dependency. */
-    private static final String SCHEDULER_LOCK = Escapes.SCHEDULER_LOCK;
+    private static final String SCHEDULER_LOCK = ProviderLocks.SCHEDULER_LOCK;
 
     private static final String SHEDLOCK = "shedlock";
 

@@ -1,9 +1,9 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.spi.retry.LogText;
-import io.mandate.spring.boot.internal.CompositeDurations;
-import io.mandate.spring.boot.internal.JobSettings;
-import io.mandate.spring.boot.internal.candidates.MethodProperties;
+import io.mandate.spring.boot.internal.properties.CompositeDurations;
+import io.mandate.spring.boot.internal.properties.JobSettings;
+import io.mandate.spring.boot.internal.properties.MethodProperties;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

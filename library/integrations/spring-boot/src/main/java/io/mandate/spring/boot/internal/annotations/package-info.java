@@ -1,7 +1,4 @@
-/**
- * Reads the annotations of beans, checks that their methods can be intercepted, and takes the locks of
- * {@code @WithLock}.
- */
+/** Reads Mandate's annotations, and tells to which methods they apply. */
 @NullMarked
 package io.mandate.spring.boot.internal.annotations;
 

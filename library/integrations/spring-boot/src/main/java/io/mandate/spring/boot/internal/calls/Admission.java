@@ -1,12 +1,13 @@
 package io.mandate.spring.boot.internal.calls;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.spi.jdbc.ThreadScope;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
-import org.springframework.util.function.ThrowingFunction;
 
 /**
  * The permit for one call of a {@code LeaderOnly} or {@code WithLock} method to run in a term. Until the permit is
@@ -35,19 +36,13 @@ public final class Admission {
         return new Admission(term, () -> CompletableFuture.completedFuture(null));
     }
 
-    Term term() {
+    public Term term() {
         return term;
     }
 
-    /** Runs work in this admission's term on this thread, and then releases the permit. */
-    public void run(ThrowingFunction<Term, Object> work) {
-        TermScope current = TermScope.enter(term);
-        try {
-            work.apply(term);
-        } finally {
-            current.leave();
-            leave().join();
-        }
+    /** Enters this admission's term on this thread. Closing the scope releases the permit. */
+    public ThreadScope enter() {
+        return RunContext.current().in(term).enter().andThen(() -> leave().join());
     }
 
     /** Returns the handle through which a transaction can prolong this admission; empty for a nested call. */

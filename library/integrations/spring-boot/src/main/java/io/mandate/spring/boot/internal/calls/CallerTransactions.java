@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *     complete before the call returns, so the call would deadlock if it waited for a lock that one of them keeps
  * @param active the open transactions that the call works in
  */
-public record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active) {
+public record CallerTransactions(List<TransactionAdmissions> open, List<TransactionAdmissions> active) {
     static final CallerTransactions NONE = new CallerTransactions(List.of(), List.of());
 
     CallerTransactions plus(CallerTransactions inner) {
@@ -39,7 +39,7 @@ public record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions>
      * it in a term that is still valid.
      */
     public Optional<Admission> again(Object key) {
-        for (KeptAdmissions transaction : open) {
+        for (TransactionAdmissions transaction : open) {
             Optional<Admission> kept = transaction.again(key);
             if (kept.isPresent()) {
                 return kept;

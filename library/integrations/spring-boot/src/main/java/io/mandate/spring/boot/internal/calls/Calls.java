@@ -1,5 +1,7 @@
 package io.mandate.spring.boot.internal.calls;
 
+import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.internal.run.Terms;
 import io.mandate.spring.boot.LockNotAcquiredException;
 import java.lang.reflect.Method;
 import java.util.Objects;
@@ -21,8 +23,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Runs an intercepted {@code LeaderOnly} or {@code WithLock} call. It obtains an {@link Admission} from a {@link Gate},
- * sets the {@link TermScope}, and invokes the method. The admission is held until the method has returned, any future
- * or reactive result has completed, and the transactions that the call has worked in have ended.
+ * enters its term, and invokes the method. The admission is held until the method has returned, any future or reactive
+ * result has completed, and the transactions that the call has worked in have ended.
  */
 public final class Calls {
     /** The class by which the starter recognizes Spring's optional support for transactions. */
@@ -112,7 +114,7 @@ public final class Calls {
      */
     @Nullable
     public Object proceedAtOnce(MethodInvocation call, Gate gate) throws Throwable {
-        TermScope caller = TermScope.INNERMOST.get();
+        Terms caller = RunContext.current().terms();
         Optional<Admission> admitted = await(gate.admit(caller, transactionsOfThread()));
         if (admitted.isEmpty()) {
             return null;
@@ -120,9 +122,9 @@ public final class Calls {
         Admission admission = admitted.get();
         boolean goesOn = false;
         try {
-            TermScope current = new TermScope(admission.term(), caller);
-            Object result = proceedAndKeep(call, current, admission);
-            goesOn = !current.cleansUp() && follow(result, admission, KeptRun.lasts(admission.term(), caller));
+            Object result = proceedAndKeep(call, gate, admission);
+            goesOn = !caller.cleansUp()
+                    && follow(result, admission, caller.runIn(admission.term()).isPresent());
             return result;
         } finally {
             if (!goesOn) {
@@ -132,10 +134,9 @@ public final class Calls {
     }
 
     /** Invokes the method, and only then attaches the admission to transactions, because the method may start one. */
-    private @Nullable Object proceedAndKeep(MethodInvocation call, TermScope current, Admission admission)
-            throws Throwable {
+    private @Nullable Object proceedAndKeep(MethodInvocation call, Gate gate, Admission admission) throws Throwable {
         try {
-            return current.proceed(call);
+            return Invocations.proceedIn(RunContext.current(), admission.term(), gate, call);
         } finally {
             within(call, transactionsOfThread()).keep(admission);
         }

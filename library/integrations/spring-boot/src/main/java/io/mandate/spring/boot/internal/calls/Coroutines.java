@@ -1,43 +1,55 @@
 package io.mandate.spring.boot.internal.calls;
 
-import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.spi.jdbc.ThreadScope;
 import java.util.function.Function;
+import kotlin.coroutines.AbstractCoroutineContextElement;
 import kotlin.coroutines.Continuation;
 import kotlin.coroutines.CoroutineContext;
 import kotlinx.coroutines.BuildersKt;
-import kotlinx.coroutines.ThreadContextElementKt;
+import kotlinx.coroutines.ThreadContextElement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Propagates {@link TermScope} across the threads of a Kotlin coroutine. It is a separate class because Kotlin is an
+ * Carries the {@link RunContext} across the threads of a Kotlin coroutine. It is a separate class because Kotlin is an
  * optional dependency.
  */
 public final class Coroutines {
+    private static final CoroutineContext.Key<Carried> KEY = new CoroutineContext.Key<>() {};
+
     private Coroutines() {}
 
-    private static CoroutineContext element(TermScope current) {
-        return ThreadContextElementKt.asContextElement(TermScope.INNERMOST, current);
+    /** The context in which a coroutine was started. Kotlin enters it on each thread that resumes the coroutine. */
+    private static final class Carried extends AbstractCoroutineContextElement
+            implements ThreadContextElement<ThreadScope> {
+        private final RunContext started = RunContext.current();
+
+        Carried() {
+            super(KEY);
+        }
+
+        @Override
+        public ThreadScope updateThreadContext(CoroutineContext coroutine) {
+            return RunContext.current().resuming(started).enter();
+        }
+
+        @Override
+        public void restoreThreadContext(CoroutineContext coroutine, ThreadScope entered) {
+            entered.close();
+        }
     }
 
-    /** Adds the term to the context of the continuation, which is the last argument of a suspending function. */
-    static void carry(TermScope current, Object[] arguments) {
-        carry(element(current), arguments);
+    /** Adds this thread's context to the continuation, which is the last argument of a suspending function. */
+    static void carryContext(Object[] arguments) {
+        arguments[arguments.length - 1] = with(new Carried(), arguments[arguments.length - 1]);
     }
 
-    /** Adds this thread's session guards to the context of the continuation. */
-    public static void carryGuards(Object[] arguments) {
-        carry(elementOf(FrameworkJobs.guardsOfThread()), arguments);
-    }
-
-    private static <T> CoroutineContext elementOf(ThreadLocal<T> variable) {
-        return ThreadContextElementKt.asContextElement(variable, variable.get());
-    }
-
+    /** Returns a continuation whose context has one more element. */
     @SuppressWarnings("unchecked") // Every continuation is resumed with an object.
-    private static void carry(CoroutineContext element, Object[] arguments) {
-        Continuation<Object> caller = (Continuation<Object>) arguments[arguments.length - 1];
+    public static Object with(CoroutineContext element, Object continuation) {
+        Continuation<Object> caller = (Continuation<Object>) continuation;
         CoroutineContext context = caller.getContext().plus(element);
-        arguments[arguments.length - 1] = new Continuation<Object>() {
+        return new Continuation<Object>() {
             @Override
             public CoroutineContext getContext() {
                 return context;
@@ -51,12 +63,12 @@ public final class Coroutines {
     }
 
     /**
-     * Runs a suspending function, and blocks this thread until it completes. An interrupt cancels the function.
+     * Runs a suspending function in this thread's context, and blocks until it completes. An interrupt cancels the
+     * function.
      *
      * @param call invokes the function with the given continuation, and returns the result of that invocation
      */
-    public static @Nullable Object runBlocking(TermScope current, Function<Object, @Nullable Object> call)
-            throws InterruptedException {
-        return BuildersKt.runBlocking(element(current), (scope, continuation) -> call.apply(continuation));
+    public static @Nullable Object runBlocking(Function<Object, @Nullable Object> call) throws InterruptedException {
+        return BuildersKt.runBlocking(new Carried(), (scope, continuation) -> call.apply(continuation));
     }
 }

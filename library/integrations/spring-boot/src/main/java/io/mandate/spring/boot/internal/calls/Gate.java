@@ -1,8 +1,10 @@
 package io.mandate.spring.boot.internal.calls;
 
+import io.mandate.election.Term;
+import io.mandate.election.internal.run.Terms;
+import io.mandate.election.spi.jdbc.ThreadScope;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a call of a {@code LeaderOnly} or {@code WithLock} method may run, and in which term. An
@@ -15,5 +17,10 @@ public interface Gate {
      * @param caller the terms that the caller works in
      * @return empty if the call is skipped
      */
-    CompletableFuture<Optional<Admission>> admit(@Nullable TermScope caller, CallerTransactions transactions);
+    CompletableFuture<Optional<Admission>> admit(Terms caller, CallerTransactions transactions);
+
+    /** Puts an admitted call under the guard that its method asks for. */
+    default ThreadScope guard(Term term) {
+        return ThreadScope.NONE;
+    }
 }

@@ -2,11 +2,14 @@ package io.mandate.spring.boot.internal.calls;
 
 import io.mandate.election.Term;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.internal.run.Terms;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -39,12 +42,16 @@ public final class ReactiveCalls {
      */
     static Object proceed(ProxyMethodInvocation call, Gate gate, Calls calls) {
         boolean suspends = KotlinDetector.isSuspendingFunction(call.getMethod());
-        TermScope ofThread = TermScope.INNERMOST.get();
+        RunContext ofCall = RunContext.current();
         Flux<Object> admitted = Flux.deferContextual(context -> {
             // Spring calls a scheduled method once, and subscribes for each run.
-            TermScope ofSubscriber = TermScope.INNERMOST.get();
-            Optional<CompletableFuture<Void>> ofRun = KeptRun.takeStream(ofSubscriber);
-            TermScope caller = ofRun.isPresent() ? ofSubscriber : context.getOrDefault(TermScope.class, ofThread);
+            Terms ofSubscriber = RunContext.current().terms();
+            Optional<CompletableFuture<Void>> ofRun = RunStream.take();
+            Terms caller = ofRun.isPresent()
+                    ? ofSubscriber
+                    : context.<Terms>getOrEmpty(Terms.class)
+                            .orElse(ofCall.terms())
+                            .over(ofSubscriber);
             CallerTransactions ofContext =
                     Calls.TRANSACTIONS ? ReactiveTransactions.of(context) : CallerTransactions.NONE;
             CallerTransactions transactions = Calls.transactionsOfThread().plus(ofContext);
@@ -59,7 +66,9 @@ public final class ReactiveCalls {
                                 boolean worksOnThread = suspends || Thread.currentThread() == subscriber;
                                 calls.within(call, worksOnThread ? transactions : ofContext)
                                         .keep(granted);
-                                return call(call, granted, caller);
+                                RunContext here =
+                                        suspends ? RunContext.current().resuming(ofCall) : RunContext.current();
+                                return call(call, gate, granted, here.with(caller));
                             }),
                     admission -> admission.thenAccept(granted -> granted.ifPresent(Admission::leave)));
             return ofRun.map(end -> endingWith(stream, end)).orElse(stream);
@@ -84,15 +93,12 @@ public final class ReactiveCalls {
                 .doOnCancel(() -> end.cancel(true));
     }
 
-    private static Flux<Object> call(ProxyMethodInvocation call, Admission admission, @Nullable TermScope caller) {
-        TermScope current = new TermScope(admission.term(), caller);
-        Object[] arguments = call.getArguments().clone();
-        if (KotlinDetector.isSuspendingFunction(call.getMethod())) {
-            Coroutines.carry(current, arguments);
-        }
+    private static Flux<Object> call(ProxyMethodInvocation call, Gate gate, Admission admission, RunContext caller) {
+        Term term = admission.term();
         Flux<Object> work;
         try {
-            work = within(current, current.proceed(call.invocableClone(arguments)));
+            MethodInvocation again = call.invocableClone(call.getArguments().clone());
+            work = within(caller.terms(), term, Invocations.proceedIn(caller, term, gate, again));
         } catch (Throwable failed) {
             work = Flux.error(failed);
         }
@@ -104,19 +110,19 @@ public final class ReactiveCalls {
     }
 
     /** Subscribes to the result of a job. Cancelling the future cancels the subscription. */
-    public static CompletableFuture<Void> subscribe(TermScope current, Object result) {
-        return within(current, result).then().toFuture();
+    public static CompletableFuture<Void> subscribe(Term term, Object result) {
+        return within(RunContext.current().terms(), term, result).then().toFuture();
     }
 
     /** Adds the term to a result's context, and fails it with {@link TermEndedException} when the term ends. */
-    private static Flux<Object> within(TermScope current, @Nullable Object result) {
+    private static Flux<Object> within(Terms caller, Term term, @Nullable Object result) {
         if (result == null) {
             return Flux.empty();
         }
-        Term term = current.term();
+
         AtomicBoolean cut = new AtomicBoolean();
         // Never cancel clean-up work, because a listener for the term's end runs when the term is already over.
-        Mono<Boolean> over = current.cleansUp() || KeptRun.lasts(term, current)
+        Mono<Boolean> over = caller.cleansUp() || caller.runIn(term).isPresent()
                 ? Mono.never()
                 : Mono.create(sink -> sink.onDispose(TermEnds.whenOver(term, () -> sink.success(true))::run));
         // Signal the term's end by a value, because takeUntilOther would not cancel the work on an error.
@@ -128,6 +134,6 @@ public final class ReactiveCalls {
                         term.requireValid(Duration.ZERO);
                     }
                 }))
-                .contextWrite(Context.of(Term.class, term, TermScope.class, current));
+                .contextWrite(Context.of(Term.class, term, Terms.class, caller.with(term)));
     }
 }

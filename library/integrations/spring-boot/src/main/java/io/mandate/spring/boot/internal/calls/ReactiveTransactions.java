@@ -27,9 +27,9 @@ final class ReactiveTransactions {
      * The open transactions of a context in which annotated methods were called. This list is stored as a transaction
      * resource, so that it survives the suspension of a transaction.
      */
-    private record Met(List<KeptAdmissions> open) {}
+    private record Met(List<TransactionAdmissions> open) {}
 
-    private record Open(KeptAdmissions admissions, Met met) implements TransactionSynchronization {
+    private record Open(TransactionAdmissions admissions, Met met) implements TransactionSynchronization {
         @Override
         public Mono<Void> beforeCommit(boolean readOnly) {
             return readOnly ? Mono.empty() : Mono.fromRunnable(admissions::requireHeld);
@@ -55,20 +55,20 @@ final class ReactiveTransactions {
                     .getResources()
                     .computeIfAbsent(Met.class, key -> new Met(new CopyOnWriteArrayList<>()));
             Set<TransactionSynchronization> synchronizations = transactions.getSynchronizations();
-            List<KeptAdmissions> active = synchronizations != null && transactions.isActualTransactionActive()
+            List<TransactionAdmissions> active = synchronizations != null && transactions.isActualTransactionActive()
                     ? List.of(admissionsAmong(synchronizations, met))
                     : List.of();
             return new CallerTransactions(List.copyOf(met.open()), active);
         }
     }
 
-    private static KeptAdmissions admissionsAmong(Set<TransactionSynchronization> synchronizations, Met met) {
+    private static TransactionAdmissions admissionsAmong(Set<TransactionSynchronization> synchronizations, Met met) {
         for (TransactionSynchronization each : synchronizations) {
             if (each instanceof Open present) {
                 return present.admissions();
             }
         }
-        KeptAdmissions first = new KeptAdmissions();
+        TransactionAdmissions first = new TransactionAdmissions();
         synchronizations.add(new Open(first, met));
         met.open().add(first);
         return first;

@@ -31,7 +31,7 @@ final class ThreadTransactions {
             begin(new Open(UNKNOWN_MANAGER, null, true));
         }
         List<Open> open = open();
-        List<KeptAdmissions> active = new ArrayList<>();
+        List<TransactionAdmissions> active = new ArrayList<>();
         Set<Object> managers = new HashSet<>();
         for (int i = open.size() - 1; i >= 0; i--) {
             Open each = open.get(i);
@@ -73,7 +73,7 @@ final class ThreadTransactions {
 
     /** One open transaction. A savepoint does not count as a transaction. */
     static final class Open implements TransactionSynchronization {
-        final KeptAdmissions admissions = new KeptAdmissions();
+        final TransactionAdmissions admissions = new TransactionAdmissions();
         final Object manager;
         final @Nullable TransactionExecution execution;
         final boolean synchronizes;

@@ -4,21 +4,20 @@ import io.mandate.election.Election;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
-import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.election.internal.run.Lasting;
+import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.internal.run.Terms;
+import io.mandate.election.spi.jdbc.ThreadScope;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.Elections;
 import io.mandate.spring.boot.LeaderOnly;
 import io.mandate.spring.boot.LeadershipGainedEvent;
 import io.mandate.spring.boot.LeadershipLostEvent;
 import io.mandate.spring.boot.MandateConfigurationException;
-import io.mandate.spring.boot.internal.annotations.LeaderWork;
 import io.mandate.spring.boot.internal.calls.Admission;
 import io.mandate.spring.boot.internal.calls.Calls;
-import io.mandate.spring.boot.internal.calls.NextLeader;
-import io.mandate.spring.boot.internal.calls.TermCalls;
-import io.mandate.spring.boot.internal.calls.TermScope;
-import io.mandate.spring.boot.internal.jobs.LeaderJob;
-import io.mandate.spring.boot.internal.kept.ElectionJobs;
+import io.mandate.spring.boot.internal.jobs.JobDefinition;
+import io.mandate.spring.boot.internal.jobs.JobRegistry;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -31,7 +30,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,25 +56,24 @@ public final class ApplicationCandidate {
 
     private final String name;
     private final ApplicationEventPublisher events;
-    private final List<LeaderJob> jobs = new CopyOnWriteArrayList<>();
+    private final JobRegistry jobs;
     private final List<Lifecycle> beans = new CopyOnWriteArrayList<>();
 
     private final LeaderWork work;
-    private final ElectionJobs kept;
+
     private final NextLeader nextLeader = new NextLeader();
-    private final AtomicInteger keptMethods = new AtomicInteger();
+    private final AtomicInteger scheduledMethods = new AtomicInteger();
 
     /** The beans that the present term has started, the last one first. Guarded by itself. */
     private final Deque<Lifecycle> started = new ArrayDeque<>();
 
-    private volatile List<LeaderSchedule> schedules = List.of();
     private volatile @Nullable Election election;
     private volatile @Nullable TermCalls calls;
 
     ApplicationCandidate(String name, ApplicationEventPublisher events) {
         this.name = name;
         this.work = new LeaderWork(name);
-        this.kept = new ElectionJobs(name);
+        this.jobs = new JobRegistry(name);
         this.events = events;
     }
 
@@ -95,7 +92,7 @@ public final class ApplicationCandidate {
 
     /** Returns the schedules of this election's jobs. The list is empty until the application has started. */
     public List<LeaderSchedule> schedules() {
-        return Stream.concat(schedules.stream(), kept.schedules().stream()).toList();
+        return jobs.schedules();
     }
 
     /**
@@ -109,37 +106,32 @@ public final class ApplicationCandidate {
         Calls.transactionsOfThread().open().forEach(transaction -> transaction.release(this));
     }
 
-    void add(LeaderJob job) {
-        jobs.add(job);
-    }
-
-    void add(Lifecycle bean) {
+    public void add(Lifecycle bean) {
         beans.add(bean);
         beans.sort(Comparator.comparingInt(each -> each instanceof Phased phased ? phased.getPhase() : 0));
     }
 
-    List<LeaderJob> jobs() {
-        return List.copyOf(jobs);
+    public JobRegistry jobs() {
+        return jobs;
     }
 
     boolean hasWork() {
-        return jobs.stream().anyMatch(LeaderJob::isEnabled) || !beans.isEmpty();
+        return !jobs.declared().isEmpty() || !beans.isEmpty();
     }
 
-    boolean knowsLeader() {
+    public boolean knowsLeader() {
         return nextLeader.isOtherKnown();
     }
 
-    ElectionJobs keptJobs() {
-        return kept;
+    /**
+     * Counts a job of Spring's scheduler towards the weight. It ranks as a leader-only method, which it is without the
+     * guard.
+     */
+    public void addScheduledMethod() {
+        scheduledMethods.incrementAndGet();
     }
 
-    /** Counts a kept job towards the weight. It ranks as a leader-only method, which it is without the guard. */
-    void addKeptMethod() {
-        keptMethods.incrementAndGet();
-    }
-
-    LeaderWork work() {
+    public LeaderWork work() {
         return work;
     }
 
@@ -149,14 +141,17 @@ public final class ApplicationCandidate {
      */
     private int weight() {
         return work.size()
-                + keptMethods.get()
-                + (int) jobs.stream().filter(LeaderJob::needsThisElection).count();
+                + scheduledMethods.get()
+                + (int) jobs.declared().stream()
+                        .map(JobDefinition::timing)
+                        .filter(timing -> !timing.spread() && timing.policies().partitions() == 1)
+                        .count();
     }
 
     /**
      * Admits a call to the current term. The result is empty if this instance does not lead or admits no more calls.
      */
-    Optional<Admission> admit() {
+    public Optional<Admission> admit() {
         return Optional.ofNullable(calls).flatMap(TermCalls::admit);
     }
 
@@ -165,11 +160,11 @@ public final class ApplicationCandidate {
      * {@link NextLeader} if none is known. If that wait fails, a task of lasting work goes on under its old term. A
      * leader that hands over admits calls while it waits for lasting work, whose own threads may be making them.
      */
-    Optional<Admission> admitGuarded() {
+    public Optional<Admission> admitGuarded(Terms caller) {
         nextLeader.await(() -> validTerm().isPresent());
         return admit().or(() -> validTerm()
-                .filter(FrameworkJobs::hasLastingWork)
-                .or(() -> lastingTerm().filter(old -> !knowsLeader()))
+                .filter(Lasting::existsIn)
+                .or(() -> caller.lastingIn(name).map(Lasting::term).filter(old -> !knowsLeader()))
                 .map(Admission::ofCaller));
     }
 
@@ -179,16 +174,11 @@ public final class ApplicationCandidate {
                 .filter(term -> !term.remaining().isZero());
     }
 
-    /** Returns the term of this election whose lasting work this thread does, unless that term is replaced. */
-    Optional<Term> lastingTerm() {
-        return FrameworkJobs.lastingTerm().filter(term -> term.election().equals(name));
-    }
-
     /**
      * Admits a call from work that already runs in this term, even during a hand-over. The call gets its own admission
      * if possible, because work that it defers may outlast its caller.
      */
-    Admission admitWithin(Term term) {
+    public Admission admitWithin(Term term) {
         return Optional.ofNullable(calls)
                 .filter(present -> present.term() == term)
                 .flatMap(TermCalls::admit)
@@ -200,7 +190,7 @@ public final class ApplicationCandidate {
         try {
             joined = elections
                     .named(name)
-                    .weight(weight(), work.essentialSize() + keptMethods.get())
+                    .weight(weight(), work.essentialSize() + scheduledMethods.get())
                     .join();
         } catch (IllegalArgumentException refused) {
             throw new MandateConfigurationException(
@@ -209,8 +199,7 @@ public final class ApplicationCandidate {
         nextLeader.campaignsIn(joined);
         election = joined;
         stopBeansOfNoTerm();
-        schedules = jobs.stream().map(job -> job.startIn(joined)).toList();
-        kept.startIn(joined);
+        jobs.startIn(joined);
         joined.runInEveryTerm(this::lead);
         work.compareIn(joined);
     }
@@ -226,18 +215,17 @@ public final class ApplicationCandidate {
 
     CompletableFuture<Void> stop(Function<Election, CompletableFuture<Void>> close) {
         nextLeader.campaignsIn(null);
-        kept.left();
+        jobs.left();
         return election().map(close).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     private void lead(Term term) {
-        TermScope current = TermScope.enter(term);
         TermCalls admitted = new TermCalls(term);
         calls = admitted;
         nextLeader.leadsHere(term.token());
         work.publish(term);
         boolean announced = false;
-        try {
+        try (var _ = RunContext.current().in(term).enter()) {
             for (Lifecycle bean : beans) {
                 synchronized (started) {
                     started.push(bean);
@@ -255,27 +243,25 @@ public final class ApplicationCandidate {
         } catch (InterruptedException
                 | ExecutionException over) { // The term has ended. The clean-up below is the same as in a hand-over.
         } finally {
-            try {
-                current.beginCleanUp();
+            try (var _ = enterCleanUp(term)) {
                 drain(admitted);
                 if (announced) {
                     announceLoss(term);
                 }
-            } finally {
-                current.leave();
             }
         }
+    }
+
+    private static ThreadScope enterCleanUp(Term term) {
+        RunContext context = RunContext.current();
+        return context.with(context.terms().with(term).cleaningUp()).enter();
     }
 
     /** Publishes the event, and stops the beans at the term's end even if a listener is still running. */
     private void announceGain(Term term) {
         CompletableFuture<Void> stopInstead = term.ended().thenRun(() -> {
-            TermScope current = TermScope.enter(term);
-            try {
-                current.beginCleanUp();
+            try (var _ = enterCleanUp(term)) {
                 stopBeans(term);
-            } finally {
-                current.leave();
             }
         });
         try {

@@ -5,7 +5,8 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.Elections;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.WithLock;
-import io.mandate.spring.boot.internal.jobs.LeaderJob;
+import io.mandate.spring.boot.internal.jobs.JobDefinition;
+import io.mandate.spring.boot.internal.jobs.JobGuard;
 import io.mandate.spring.boot.internal.jobs.PartitionedJobs;
 import io.mandate.spring.boot.internal.jobs.RenamedJobs;
 import java.time.Duration;
@@ -80,15 +81,15 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         return List.copyOf(lockNames);
     }
 
-    void compareJobsWith(LeaseStore shared) {
+    public void compareJobsWith(LeaseStore shared) {
         store = shared;
     }
 
-    void stopWith(TasksAtShutdown tasks) {
+    public void stopWith(TasksAtShutdown tasks) {
         close = election -> tasks.close(election, stopTimeout);
     }
 
-    void addLock(String name) {
+    public void addLock(String name) {
         lockNames.add(name);
     }
 
@@ -147,12 +148,24 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
      * start does not disturb the running instances.
      */
     private void compareJobs(LeaseStore shared) {
-        Map<String, List<LeaderJob>> declared =
-                all().stream().collect(Collectors.toMap(ApplicationCandidate::name, ApplicationCandidate::jobs));
+        Map<String, List<JobDefinition>> declared = all().stream()
+                .collect(Collectors.toMap(
+                        ApplicationCandidate::name, each -> each.jobs().declared()));
         declared.forEach(
-                (election, jobs) -> jobs.forEach(job -> job.requireOwner(shared, election, declared.keySet())));
+                (election, jobs) -> jobs.forEach(job -> requireOwner(job, shared, election, declared.keySet())));
         PartitionedJobs.requireCounts(shared, declared);
         RenamedJobs.lookFor(shared, declared);
+    }
+
+    /** Throws if an exactly-once job has committed earlier runs in another election than the one that it has now. */
+    private static void requireOwner(JobDefinition job, LeaseStore store, String election, Set<String> joined) {
+        try {
+            if (job.guard() instanceof JobGuard.Transaction once) {
+                once.owner().get().ifPresent(owner -> owner.requireAdmits(store, election, joined));
+            }
+        } catch (IllegalStateException refused) {
+            throw JobDefinition.refused(job.origin(), refused);
+        }
     }
 
     /**

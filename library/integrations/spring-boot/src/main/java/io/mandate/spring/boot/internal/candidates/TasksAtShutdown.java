@@ -38,7 +38,7 @@ import org.springframework.context.event.ContextClosedEvent;
  *
  * <p>Thread-safe.
  */
-final class TasksAtShutdown
+public final class TasksAtShutdown
         implements SmartLifecycle, ApplicationListener<ContextClosedEvent>, DisposableBean, BeanNameAware {
     /** The phase after the one in which Spring stops its executors. */
     private static final int PHASE = Integer.MAX_VALUE / 2 - 1;
@@ -61,7 +61,7 @@ final class TasksAtShutdown
     /** When the candidates' stop timeout ends, by {@link System#nanoTime}. */
     private volatile long deadlineNanos;
 
-    TasksAtShutdown(ApplicationContext context, ConfigurableListableBeanFactory beans) {
+    public TasksAtShutdown(ApplicationContext context, ConfigurableListableBeanFactory beans) {
         this.context = context;
         this.beans = beans;
     }

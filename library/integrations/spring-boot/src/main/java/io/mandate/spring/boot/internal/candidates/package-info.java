@@ -1,4 +1,4 @@
-/** The application's candidates, and the beans that give them the work which annotations declare. */
+/** The application's candidates: one for each election, with its jobs, its beans and its running calls. */
 @NullMarked
 package io.mandate.spring.boot.internal.candidates;
 

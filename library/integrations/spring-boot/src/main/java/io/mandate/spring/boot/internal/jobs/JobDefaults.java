@@ -3,13 +3,12 @@ package io.mandate.spring.boot.internal.jobs;
 import io.mandate.election.ScheduleBuilder;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.spring.boot.LeaderScheduled;
-import io.mandate.spring.boot.internal.JobGuards;
-import io.mandate.spring.boot.internal.JobSettings;
-import io.mandate.spring.boot.internal.JobSettings.SessionGuarding;
-import io.mandate.spring.boot.internal.sessions.Escapes;
-import io.mandate.spring.boot.internal.sessions.GuardReports;
+import io.mandate.spring.boot.internal.checks.JobObserver;
+import io.mandate.spring.boot.internal.jdbc.GuardReports;
+import io.mandate.spring.boot.internal.jdbc.JobGuards;
+import io.mandate.spring.boot.internal.properties.JobSettings;
+import io.mandate.spring.boot.internal.properties.JobSettings.SessionGuarding;
 import io.micrometer.observation.ObservationRegistry;
-import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -17,8 +16,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Supplies what all {@link LeaderScheduled} jobs of an application share: the defaults from {@link JobSettings}, the
- * signal that the application is ready, the observation registry and the database guards. Thread-safe.
+ * Supplies what all jobs of an application share: the defaults from {@link JobSettings}, the signal that the
+ * application is ready, the observation registry and the database guards. Thread-safe.
  */
 public final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
     private final JobSettings properties;
@@ -49,13 +48,9 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
         });
     }
 
-    /** Returns the session guard, if the job's annotation or the properties ask for it. */
-    Optional<SessionGuard> sessionGuard(LeaderScheduled annotation) {
-        if (!annotation.guarded()
-                && !SessionGuarding.of(context.getEnvironment()).guarded()) {
-            return Optional.empty();
-        }
-        return Optional.of(sessions());
+    /** Whether the properties ask for the session guard. */
+    public boolean areGuarded() {
+        return SessionGuarding.of(context.getEnvironment()).guarded();
     }
 
     /** Returns the session guard. It throws if the application has no database, or one that cannot be guarded. */
@@ -67,22 +62,28 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
         return properties.enabled();
     }
 
-    public GuardReports reports() {
+    GuardReports reports() {
         return context.getBean(GuardReports.class);
     }
 
-    /** Warns of a method with {@code @LeaderOnly} or {@code @WithLock} if the properties seem to guard it. */
-    public void warnIfLeftOut(Method method) {
-        if (SessionGuarding.of(context.getEnvironment()).guarded()) {
-            Escapes.warnIfScheduled(method);
-        }
+    /** Shows a job to the actuator, and to the checks of a test. */
+    void announce(String election, JobInvocation invocation) {
+        JobDefinition job = invocation.job;
+        reports().add(election, job.name(), invocation.report);
+        context.getBeanProvider(JobObserver.class)
+                .ifAvailable(observer -> observer.declared(
+                        election,
+                        job.name(),
+                        invocation::runInCheck,
+                        job.timing().policies(),
+                        job.guard() instanceof JobGuard.Session));
     }
 
     public boolean spreads(LeaderScheduled annotation) {
         return annotation.spread() || properties.spread();
     }
 
-    public ScheduleBuilder applyTo(ScheduleBuilder job) {
+    ScheduleBuilder applyTo(ScheduleBuilder job) {
         job.enabled(properties.enabled()).lateTolerance(properties.lateTolerance());
         Optional.ofNullable(properties.timeLimit()).ifPresent(job::timeLimit);
         job.failureMessagesKept(properties.failureMessagesKept());

@@ -3,32 +3,26 @@ package io.mandate.spring.boot.internal.jobs;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.Term;
-import io.mandate.election.internal.shared.CallerWarning;
-import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.JobPartition;
 import io.mandate.election.job.Pieces;
-import io.mandate.election.job.SessionGuard;
-import io.mandate.spring.boot.internal.annotations.Interception;
+import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.Coroutines;
 import io.mandate.spring.boot.internal.calls.JobResults;
 import io.mandate.spring.boot.internal.calls.ReactiveCalls;
-import io.mandate.spring.boot.internal.calls.TermScope;
-import io.mandate.spring.boot.internal.sessions.GuardReports;
-import io.mandate.spring.boot.internal.sessions.GuardReports.Form;
-import io.micrometer.observation.Observation;
+import io.mandate.spring.boot.internal.executors.AsyncCalls;
+import io.mandate.spring.boot.internal.jdbc.Escapes;
+import io.mandate.spring.boot.internal.shedlock.SchedulerLockFirst;
 import io.micrometer.observation.ObservationRegistry;
 import jakarta.annotation.PostConstruct;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
@@ -38,7 +32,6 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -46,7 +39,7 @@ import org.springframework.util.ReflectionUtils;
  * arguments. If the method returns a future or a reactive type, or is a Kotlin {@code suspend} function, the run blocks
  * until that result completes.
  */
-public final class JobMethod implements RunWork {
+final class JobMethod implements JobDefinition.Body {
     /**
      * The annotations that a job must not have. With them, Spring would also call the method on every instance, outside
      * the job.
@@ -54,87 +47,47 @@ public final class JobMethod implements RunWork {
     private static final List<Class<? extends Annotation>> OTHER_CALLERS =
             List.of(Scheduled.class, Schedules.class, EventListener.class, PostConstruct.class);
 
-    private static final CallerWarning PARTLY_GUARDED = new CallerWarning(
-            JobMethod.class,
-            "job-is-partly-guarded",
-            "a replaced leader can commit through R2DBC, and on the threads of Reactor or of coroutines",
-            "write through JDBC on the job's thread or in Spring's executors, or pass the term to a guard");
-
     private final Object bean;
     private final Method method;
     private final boolean suspends;
     private final RunObservations observations;
     private final SchedulerLockFirst schedulerLock;
-    private final GuardReports.Report report;
 
-    /** Supplies the guard for the runs of a {@code GuardedJob}; null for any other job. */
-    private final @Nullable Supplier<GuardedRuns> guarded;
-
-    /** The guard of a job that is guarded without a change to its transactions; null for any other job. */
-    private final @Nullable SessionGuard sessionGuard;
-
-    /** @throws IllegalArgumentException if the method cannot be a job */
-    JobMethod(
-            Object bean,
-            Method declared,
-            ObservationRegistry registry,
-            GuardReports reports,
-            @Nullable Supplier<GuardedRuns> guarded,
-            @Nullable SessionGuard sessionGuard) {
-        this.sessionGuard = sessionGuard;
-        this.guarded = guarded;
-        this.report =
-                reports.create(guarded != null ? Form.EXACTLY_ONCE : sessionGuard != null ? Form.SESSION : Form.NONE);
+    /** @throws IllegalArgumentException if the method cannot be a job with this guard */
+    JobMethod(Object bean, Method declared, JobGuard guard, ObservationRegistry registry) {
         this.bean = bean;
         this.method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         this.suspends = KotlinDetector.isSuspendingFunction(declared);
         this.observations = new RunObservations(registry, bean, declared);
         this.schedulerLock = new SchedulerLockFirst(bean, method);
         ReflectionUtils.makeAccessible(method);
-        requireSignature();
+        requireSignature(guard instanceof JobGuard.Transaction);
         for (Class<? extends Annotation> other : OTHER_CALLERS) {
             if (AnnotatedElementUtils.hasAnnotation(declared, other)) {
                 throw new IllegalArgumentException(
                         "with @" + other.getSimpleName() + " a job would also run outside of its term");
             }
         }
-        if (AnnotatedElementUtils.hasAnnotation(declared, Async.class) || Interception.isAsynchronous(bean, declared)) {
+        if (AnnotatedElementUtils.hasAnnotation(declared, Async.class) || AsyncCalls.isAsynchronous(bean, declared)) {
             throw new IllegalArgumentException("with @Async on its method, class or interface a job would run"
                     + " outside of its term; it has a thread of its own anyway");
         }
-        if (sessionGuard != null && (suspends || Calls.isReactive(method.getReturnType()))) {
-            warnOfOtherThreads(declared);
+        if (guard instanceof JobGuard.Session && Calls.isReactive(method.getReturnType())) {
+            Escapes.warnOfOtherThreads(declared);
         }
     }
 
-    /** Warns of a method that continues on threads to which the session guard does not follow it. */
-    public static void warnOfOtherThreads(Method method) {
-        PARTLY_GUARDED.log("method=" + ClassUtils.getQualifiedMethodName(method));
-    }
-
-    boolean countsOnce() {
-        return guarded != null;
-    }
-
-    public boolean isGuardedAsItIs() {
-        return sessionGuard != null;
-    }
-
-    public GuardReports.Report report() {
-        return report;
-    }
-
-    private void requireSignature() {
+    private void requireSignature(boolean countsOnce) {
         List<Class<?>> parameters =
                 List.of(method.getParameterTypes()).subList(0, method.getParameterCount() - (suspends ? 1 : 0));
         if (!Set.of(Run.class, Term.class, Instant.class, JobPartition.class, Pieces.class)
                         .containsAll(parameters)
-                || (guarded == null && takesPieces())) {
+                || (!countsOnce && parameters.contains(Pieces.class))) {
             throw new IllegalArgumentException("a job takes at most a Run, a Term, an Instant and a JobPartition, and a"
                     + " @GuardedJob also Pieces: remove the method's other parameters");
         }
         Class<?> result = method.getReturnType();
-        if (guarded != null && result != void.class) {
+        if (countsOnce && result != void.class) {
             throw new IllegalArgumentException("an exactly-once job returns nothing and must not suspend, because its"
                     + " transaction is bound to one thread");
         }
@@ -155,55 +108,29 @@ public final class JobMethod implements RunWork {
         }
     }
 
-    private boolean takesPieces() {
-        return List.of(method.getParameterTypes()).contains(Pieces.class);
+    /** Runs work in the observation of one run. */
+    void observe(Run run, RunWork work) throws Exception {
+        observations.observe(run, work);
+    }
+
+    /** As {@link #observe}, for an exactly-once job, which takes its lock of ShedLock before its transaction. */
+    void observeInOwnPool(Run run, RunWork work) throws Exception {
+        RunWork locked = same -> schedulerLock.run(run, arguments(run, run), work);
+        FrameworkJobs.inOwnPool(same -> observe(run, locked)).run(run);
     }
 
     @Override
-    public void run(Run run) throws Exception {
-        (guarded == null ? (RunWork) this::runObserved : GuardedRuns.inOwnPool(this::runObserved)).run(run);
-    }
-
-    private void runObserved(Run run) throws Exception {
-        observations.observe(run, observation -> {
-            TermScope current = TermScope.enter(run.term());
-            try {
-                if (sessionGuard != null) {
-                    report.observe(sessionGuard, guard -> {
-                        guard.around(same -> call(run, current, observation)).run(run);
-                        return run;
-                    });
-                } else if (guarded == null) {
-                    call(run, current, observation);
-                } else {
-                    schedulerLock.run(run, arguments(run, run), same -> runGuarded(guarded.get(), run));
-                }
-            } catch (UndeclaredThrowableException checked) {
-                ReflectionUtils.rethrowException(checked.getUndeclaredThrowable());
-            } finally {
-                current.leave();
-            }
-        });
-    }
-
-    private void runGuarded(GuardedRuns runs, Run run) throws Exception {
-        if (takesPieces()) {
-            runs.inPieces(run, pieces -> invoke(run, pieces));
-        } else {
-            runs.whole(run, same -> invoke(run, run));
-        }
-    }
-
-    private void call(Run run, TermScope current, Observation observation) throws Exception {
+    public void run(Run run, @Nullable Pieces pieces) throws Exception {
         Object result = suspends
-                ? Coroutines.runBlocking(current, continuation -> invoke(run, SuspendingRuns.withMdc(continuation)))
-                : invoke(run, run);
+                ? Coroutines.runBlocking(continuation -> invoke(run, SuspendingRuns.withMdc(continuation)))
+                : invoke(run, pieces == null ? run : pieces);
         switch (result) {
             case CompletionStage<?> stage -> JobResults.await(stage.toCompletableFuture());
             case Future<?> future -> JobResults.await(future);
             case Object stream
             when Calls.isReactive(stream.getClass()) ->
-                JobResults.await(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(stream, observation)));
+                JobResults.await(
+                        ReactiveCalls.subscribe(run.term(), ReactiveRuns.inContext(stream, observations.current())));
             case null, default -> {}
         }
     }

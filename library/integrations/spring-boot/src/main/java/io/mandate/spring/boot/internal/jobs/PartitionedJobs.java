@@ -33,10 +33,9 @@ public final class PartitionedJobs {
      *
      * @param declared the application's jobs, for each of its elections
      */
-    public static void requireCounts(LeaseStore store, Map<String, List<LeaderJob>> declared) {
+    public static void requireCounts(LeaseStore store, Map<String, List<JobDefinition>> declared) {
         List<CompletableFuture<Optional<MandateConfigurationException>>> checks = new ArrayList<>();
-        declared.forEach((election, jobs) ->
-                jobs.stream().filter(LeaderJob::isEnabled).forEach(job -> checks.add(check(store, election, job))));
+        declared.forEach((election, jobs) -> jobs.forEach(job -> checks.add(check(store, election, job))));
         for (CompletableFuture<Optional<MandateConfigurationException>> check : checks) {
             check.join().ifPresent(refused -> {
                 throw refused;
@@ -49,8 +48,8 @@ public final class PartitionedJobs {
      * give an empty result; an invalid name, for example, is reported when the job starts.
      */
     private static CompletableFuture<Optional<MandateConfigurationException>> check(
-            LeaseStore store, String election, LeaderJob job) {
-        int count = job.annotation().partitions();
+            LeaseStore store, String election, JobDefinition job) {
+        int count = job.timing().policies().partitions();
         return CompletableFuture.completedFuture(election)
                 .thenCompose(name -> Jobs.of(store, name).checkPartitions(job.name(), count))
                 .handle((admitted, failure) -> Optional.ofNullable(failure)
@@ -60,7 +59,7 @@ public final class PartitionedJobs {
                                 (IllegalStateException) refused,
                                 "Take those steps in the console, by the actuator, or by 'mandate jobs " + election
                                         + " --pause " + job.name() + "' and --resume. Or restore the partitions of "
-                                        + ClassUtils.getQualifiedMethodName(job.method()) + ".")))
+                                        + job.origin() + ".")))
                 .completeOnTimeout(Optional.empty(), STORE_SECONDS_MAX, TimeUnit.SECONDS);
     }
 

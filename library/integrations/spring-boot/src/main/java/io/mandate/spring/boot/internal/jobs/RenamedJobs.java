@@ -31,8 +31,8 @@ public final class RenamedJobs {
      *
      * @param declared the application's jobs, for each of its elections
      */
-    public static void lookFor(LeaseStore store, Map<String, List<LeaderJob>> declared) {
-        if (declared.values().stream().flatMap(List::stream).noneMatch(LeaderJob::isEnabled)) {
+    public static void lookFor(LeaseStore store, Map<String, List<JobDefinition>> declared) {
+        if (declared.values().stream().allMatch(List::isEmpty)) {
             return;
         }
         Map<String, CompletableFuture<List<JobStatus>>> stored = declared.keySet().stream()
@@ -41,8 +41,8 @@ public final class RenamedJobs {
                         election -> CompletableFuture.completedFuture(election)
                                 .thenCompose(name -> Jobs.of(store, name).list())));
         stored.forEach((election, reading) -> reading.thenAccept(known -> {
-            List<LeaderJob> added = declared.getOrDefault(election, List.of()).stream()
-                    .filter(job -> job.isEnabled() && known.stream().noneMatch(each -> isOf(each, job)))
+            List<JobDefinition> added = declared.getOrDefault(election, List.of()).stream()
+                    .filter(job -> known.stream().noneMatch(each -> isOf(each, job)))
                     .toList();
             stored.forEach((former, there) -> there.thenAccept(all -> {
                 List<JobStatus> gone = gone(all, declared.getOrDefault(former, List.of()));
@@ -51,19 +51,19 @@ public final class RenamedJobs {
         }));
     }
 
-    private static boolean isOf(JobStatus status, LeaderJob job) {
+    private static boolean isOf(JobStatus status, JobDefinition job) {
         return status.name().equals(job.name());
     }
 
-    private static List<JobStatus> gone(List<JobStatus> stored, List<LeaderJob> declared) {
+    private static List<JobStatus> gone(List<JobStatus> stored, List<JobDefinition> declared) {
         return stored.stream()
                 .filter(status -> !status.paused() && declared.stream().noneMatch(job -> isOf(status, job)))
                 .toList();
     }
 
-    private static void compare(String election, LeaderJob added, String formerElection, List<JobStatus> gone) {
+    private static void compare(String election, JobDefinition added, String formerElection, List<JobStatus> gone) {
         boolean stays = formerElection.equals(election);
-        String schedule = StoredElections.textOf(added.schedule());
+        String schedule = StoredElections.textOf(added.timing().schedule().get());
         List<String> former = gone.stream()
                 .filter(status -> stays ? status.schedule().equals(schedule) : isOf(status, added))
                 .map(JobStatus::name)

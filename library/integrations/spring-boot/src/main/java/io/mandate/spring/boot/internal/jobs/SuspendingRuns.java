@@ -1,9 +1,8 @@
 package io.mandate.spring.boot.internal.jobs;
 
+import io.mandate.spring.boot.internal.calls.Coroutines;
 import java.util.Map;
 import java.util.Objects;
-import kotlin.coroutines.Continuation;
-import kotlin.coroutines.CoroutineContext;
 import kotlinx.coroutines.ThreadContextElementKt;
 import org.slf4j.MDC;
 
@@ -28,21 +27,7 @@ final class SuspendingRuns {
     private SuspendingRuns() {}
 
     /** Returns the continuation with this thread's MDC in its context. */
-    @SuppressWarnings("unchecked") // Every continuation is resumed with an object.
     static Object withMdc(Object continuation) {
-        Continuation<Object> caller = (Continuation<Object>) continuation;
-        CoroutineContext context =
-                caller.getContext().plus(ThreadContextElementKt.asContextElement(LOGGED, LOGGED.get()));
-        return new Continuation<Object>() {
-            @Override
-            public CoroutineContext getContext() {
-                return context;
-            }
-
-            @Override
-            public void resumeWith(Object result) {
-                caller.resumeWith(result);
-            }
-        };
+        return Coroutines.with(ThreadContextElementKt.asContextElement(LOGGED, LOGGED.get()), continuation);
     }
 }

@@ -1,4 +1,4 @@
-/** Makes scheduled jobs of annotated methods, and runs those methods. */
+/** Defines jobs, registers them with their election, and invokes their runs. */
 @NullMarked
 package io.mandate.spring.boot.internal.jobs;
 

@@ -1,6 +1,6 @@
 package io.mandate.spring.boot.internal.jpa;
 
-import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.spi.FrameworkJobs;
 import jakarta.persistence.EntityManagerFactory;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -101,7 +101,7 @@ public final class HibernateTenants {
         if (other != null && event instanceof PostLoadEvent load) {
             watch.loaded.put(load.getEntity(), other);
         } else if (other != null) {
-            throw GuardedRuns.refuseForTenant("Hibernate: " + name, other);
+            throw FrameworkJobs.refuseForTenant("Hibernate: " + name, other);
         }
     }
 

@@ -1,0 +1,144 @@
+package io.mandate.election.internal.jdbc.sessions;
+
+import io.mandate.election.Term;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.internal.run.RunGuard;
+import io.mandate.election.internal.run.Terms;
+import io.mandate.election.internal.shared.CallerWarning;
+import io.mandate.election.spi.jdbc.TaskSubmission;
+import io.mandate.election.spi.jdbc.ThreadScope;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** The session guards under which a thread works. A task that the thread hands over gets the same guards. Immutable. */
+public final class GuardedSessions implements RunGuard {
+    private static final CallerWarning REPEATS = new CallerWarning(
+            GuardedSessions.class,
+            "repeating-task-not-guarded",
+            "a delayed task has scheduled one of its own class, which outlives the run, so a replaced leader can commit"
+                    + " there",
+            "schedule it in Unguarded.run; if it is another step, schedule that step without a common wrapper");
+
+    private static final GuardedSessions NONE = new GuardedSessions(List.of(), Set.of());
+
+    /** One element for each term of the nested calls, the outermost first. */
+    private final List<TermSessions> guards;
+
+    /** The kinds of the delayed tasks that have led to this thread's task, including that task. */
+    private final Set<Class<?>> delayed;
+
+    private GuardedSessions(List<TermSessions> guards, Set<Class<?>> delayed) {
+        this.guards = List.copyOf(guards);
+        this.delayed = Set.copyOf(delayed);
+    }
+
+    private static GuardedSessions current() {
+        return RunContext.current().sessions() instanceof GuardedSessions present ? present : NONE;
+    }
+
+    /**
+     * Adds a guard for the term to those of this thread, unless it has one.
+     *
+     * @param isWithinLock whether the term is a lock's, which is released when the scope is closed
+     */
+    public static ThreadScope enter(Term term, SessionOptions options, boolean isWithinLock) {
+        GuardedSessions outer = current();
+        if (outer.covers(term)) {
+            return ThreadScope.NONE;
+        }
+        TermSessions added = new TermSessions(term, options);
+        List<TermSessions> all = new ArrayList<>(outer.guards);
+        all.add(added);
+        Runnable endOfOvertime = isWithinLock ? TermAccess.stateOf(term).allowOvertime() : () -> {};
+        return new GuardedSessions(all, outer.delayed)
+                .enter(RunContext.current())
+                .andThen(() -> {
+                    endOfOvertime.run();
+                    if (isWithinLock && !term.remaining().isZero()) {
+                        try (var _ = RunContext.current().withSessions(null).enter()) {
+                            added.lift();
+                        }
+                    }
+                });
+    }
+
+    private ThreadScope enter(RunContext context) {
+        GuardedSessions before = current();
+        return context.withSessions(this)
+                .enter()
+                .andThen(() -> guards.stream()
+                        .filter(guard -> !before.guards.contains(guard))
+                        .forEach(TermSessions::sweep));
+    }
+
+    @Override
+    public boolean covers(Term term) {
+        return guards.stream().anyMatch(guard -> guard.term == term);
+    }
+
+    /**
+     * Returns a task for which a hand-over of the terms waits. A delayed task that descends from one of its own kind is
+     * returned as it is, because such a chain has no end, and would be refused for ever after a change of leader.
+     */
+    @Override
+    public <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
+        boolean isDelayed = submission.delay().compareTo(Duration.ZERO) > 0;
+        if (isDelayed && delayed.contains(submission.kind())) {
+            REPEATS.log("task=" + submission.kind().getName());
+            return task;
+        }
+        GuardedSessions ofTask = isDelayed ? after(submission.kind()) : this;
+        Terms giver = RunContext.current().terms();
+        Callable<T> awaited = () -> {
+            RunContext taker = RunContext.current();
+            try (var _ = ofTask.enter(taker.with(taker.terms().forTaskOf(giver)))) {
+                return task.call();
+            }
+        };
+        for (TermSessions guard : guards) {
+            awaited = TermAccess.stateOf(guard.term).awaited(awaited, submission);
+        }
+        return awaited;
+    }
+
+    private GuardedSessions after(Class<?> delayedTask) {
+        Set<Class<?>> chain = new HashSet<>(delayed);
+        chain.add(delayedTask);
+        return new GuardedSessions(guards, chain);
+    }
+
+    /**
+     * Where data sources wrap each other, only the outermost one guards, because a wrapper may choose the tenant's
+     * schema.
+     */
+    @Override
+    public Connection connect(DataSource source, Callable<Connection> open) throws Exception {
+        for (TermSessions guard : guards) {
+            guard.requireNoRefusal();
+        }
+        Connection real = outside(open);
+        return guards.stream().allMatch(TermSessions::isLifted)
+                ? real
+                : new GuardedConnection(guards, new Borrowing(real, source, () -> outside(open))).proxy;
+    }
+
+    /** Makes a call in which this thread borrows connections without a session guard. */
+    static <T extends @Nullable Object> T outside(Callable<T> call) throws SQLException {
+        try {
+            return RunContext.current().withSessions(null).call(call);
+        } catch (SQLException | RuntimeException failure) {
+            throw failure;
+        } catch (Exception undeclared) {
+            throw new SQLException(undeclared);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.mandate.spring.boot.internal.jdbc;
+
+import io.mandate.election.job.Unguarded;
+import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.election.spi.jdbc.WatchedDataSource;
+import io.mandate.spring.boot.internal.annotations.GuardUse;
+import io.mandate.spring.boot.internal.calls.Invocations;
+import io.mandate.spring.boot.internal.checks.JobObserver;
+import io.mandate.spring.boot.internal.properties.JobSettings.SessionGuarding;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.sql.Connection;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.RawTargetAccess;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * A bean post-processor that wraps each data source in a proxy, so that jobs with a guard see the connections that they
+ * borrow. It does nothing in an application without a job with a guard or a {@link JobObserver}.
+ */
+public final class WatchedDataSources implements BeanPostProcessor {
+    /**
+     * The interface of the data source proxies. It extends {@link RawTargetAccess}, because Spring would otherwise make
+     * {@link #unwatched} return the proxy instead of the real data source.
+     */
+    public interface Watched extends WatchedDataSource, RawTargetAccess {
+        @Override
+        DataSource unwatched();
+    }
+
+    private final Supplier<GuardUse> use;
+    private final Runnable beforeBorrowing;
+    private final SingletonSupplier<Optional<JobObserver>> observer;
+
+    private final SessionGuarding guarding;
+    private final SingletonSupplier<GuardReports> reports;
+
+    /** @param beforeBorrowing runs on each thread that asks for a connection */
+    public WatchedDataSources(
+            ListableBeanFactory beans, SessionGuarding guarding, Supplier<GuardUse> use, Runnable beforeBorrowing) {
+        this.use = use;
+        this.beforeBorrowing = beforeBorrowing;
+        this.guarding = guarding;
+        this.reports = SingletonSupplier.of(() -> beans.getBean(GuardReports.class));
+        this.observer = SingletonSupplier.of(
+                () -> beans.getBeanProvider(JobObserver.class).stream().findFirst());
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        return bean instanceof DataSource dataSource && (observer.obtain().isPresent() || use.get() != GuardUse.NONE)
+                ? watched(dataSource, name.replaceFirst("^scopedTarget\\.", ""))
+                : bean;
+    }
+
+    /** Wraps a data source in a proxy that shows its connections to the guards, unless it has such a proxy already. */
+    private DataSource watched(DataSource target, String name) {
+        if (target instanceof TransactionAwareDataSourceProxy aware && !(target instanceof WatchedDataSource)) {
+            // Wrap the target instead of Spring's proxy, because transactions are bound to the target, and the proxy
+            // hands out the target's connections.
+            aware.setTargetDataSource(watched(Objects.requireNonNull(aware.getTargetDataSource()), name));
+            return aware;
+        }
+        reports.obtain().name(WatchedDataSource.targetOf(target), name);
+        if (target instanceof WatchedDataSource) {
+            return target;
+        }
+        boolean isLeftOut = guarding.unguardedDataSources().contains(name);
+        ProxyFactory proxy = new ProxyFactory(target);
+        proxy.setProxyTargetClass(canBeExtended(ClassUtils.getUserClass(target)));
+        proxy.addInterface(Watched.class);
+        proxy.addAdvice((MethodInterceptor) call -> invoke(target, isLeftOut, (ProxyMethodInvocation) call));
+        return (DataSource) proxy.getProxy();
+    }
+
+    /** Whether the proxy can be a subclass, which is preferred because it can be injected as the pool's own type. */
+    private static boolean canBeExtended(Class<?> type) {
+        Method connect = ClassUtils.getMethod(type, "getConnection", new Class<?>[0]);
+        return !Modifier.isFinal(type.getModifiers() | connect.getModifiers())
+                && !Modifier.isPrivate(type.getModifiers());
+    }
+
+    private @Nullable Object invoke(DataSource target, boolean isLeftOut, ProxyMethodInvocation call) throws Throwable {
+        boolean asksForProxy = call.getArguments().length == 1 && call.getArguments()[0] == WatchedDataSource.class;
+        return switch (call.getMethod().getName()) {
+            case "getConnection" -> isLeftOut ? Unguarded.call(() -> connect(target, call)) : connect(target, call);
+            case "unwatched" -> target;
+            case "unwrap" -> asksForProxy ? call.getProxy() : call.proceed();
+            case "isWrapperFor" -> asksForProxy ? true : call.proceed();
+            default -> call.proceed();
+        };
+    }
+
+    private Connection connect(DataSource target, MethodInvocation call) throws Exception {
+        beforeBorrowing.run();
+        return FrameworkJobs.connect(target, () -> {
+            Connection real = (Connection) Invocations.proceed(call).orElseThrow();
+            return observer.obtain().map(test -> test.opened(real)).orElse(real);
+        });
+    }
+}

@@ -1,0 +1,62 @@
+package io.mandate.spring.boot.internal.jobs;
+
+import io.mandate.election.Run;
+import io.mandate.election.RunWork;
+import io.mandate.election.Term;
+import io.mandate.election.internal.run.Lasting;
+import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.job.SessionGuard;
+import io.mandate.spring.boot.internal.calls.GuardStep;
+import io.mandate.spring.boot.internal.jdbc.GuardReports;
+import io.mandate.spring.boot.internal.jdbc.GuardReports.Form;
+import java.lang.reflect.UndeclaredThrowableException;
+import org.springframework.util.ReflectionUtils;
+
+/** The way of each run of a job: to its thread, into its term, under its guard, and to its body. Thread-safe. */
+final class JobInvocation implements RunWork {
+    final JobDefinition job;
+    final GuardReports.Report report;
+
+    JobInvocation(JobDefinition job, GuardReports reports) {
+        this.job = job;
+        this.report = reports.create(
+                switch (job.guard()) {
+                    case JobGuard.None _ -> Form.NONE;
+                    case JobGuard.Session _ -> Form.SESSION;
+                    case JobGuard.Transaction _ -> Form.EXACTLY_ONCE;
+                });
+    }
+
+    @Override
+    public void run(Run run) throws Exception {
+        job.threads().run(run, same -> invoke(run, Lasting.Kind.RUN));
+    }
+
+    /** Makes a run for a check, whose terms have ended, and whose leader only the guard may stop. */
+    void runInCheck(Run run) throws Exception {
+        job.threads().runInCheck(run, same -> invoke(run, Lasting.Kind.CHECK));
+    }
+
+    private void invoke(Run run, Lasting.Kind kind) throws Exception {
+        Term term = run.term();
+        JobDefinition.Body body = job.body();
+        try (var _ = RunContext.current().in(term).enter()) {
+            switch (job.guard()) {
+                case JobGuard.None _ -> body.run(run, null);
+                case JobGuard.Session(SessionGuard guard, boolean lasts) -> {
+                    try (GuardReports.Uses uses = report.begin(guard);
+                            var _ = lasts
+                                    ? GuardStep.lasting(uses.guard(), term, kind)
+                                    : GuardStep.withinTerm(uses.guard(), term)) {
+                        body.run(run, null);
+                    }
+                }
+                case JobGuard.Transaction once
+                when once.inPieces() -> once.runs().get().inPieces(run, pieces -> body.run(run, pieces));
+                case JobGuard.Transaction once -> once.runs().get().whole(run, same -> body.run(run, null));
+            }
+        } catch (UndeclaredThrowableException checked) {
+            ReflectionUtils.rethrowException(checked.getUndeclaredThrowable());
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.mandate.spring.boot.internal.scheduling;
+
+import io.mandate.election.LeaderSchedule;
+import io.mandate.election.Run;
+import io.mandate.election.RunWork;
+import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.spring.boot.internal.calls.RunStream;
+import io.mandate.spring.boot.internal.jobs.JobThreads;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
+
+/** A job on Spring's scheduler, and the future by which Spring shows its next run and cancels it. Thread-safe. */
+final class ScheduledJob extends CompletableFuture<Object> implements ScheduledFuture<Object>, JobThreads {
+    private final SpringTrigger trigger;
+    private final Executor threads;
+    private final boolean isDeferred;
+    private final Supplier<Optional<LeaderSchedule>> schedule;
+
+    /** The thread that runs the task; null between runs. Guarded by this object. */
+    private @Nullable Thread running;
+
+    /** @param isDeferred whether the task only subscribes to a stream */
+    ScheduledJob(
+            SpringTrigger trigger, Executor threads, boolean isDeferred, Supplier<Optional<LeaderSchedule>> schedule) {
+        this.trigger = trigger;
+        this.threads = threads;
+        this.isDeferred = isDeferred;
+        this.schedule = schedule;
+    }
+
+    @Override
+    public void run(Run run, RunWork work) throws Exception {
+        RunStream stream = new RunStream();
+        FrameworkJobs.continueOn(run, threads, () -> {
+            trigger.began(run);
+            setRunning(Thread.currentThread());
+            try {
+                runHere(run, work, stream);
+            } catch (Exception failure) {
+                ReflectionUtils.rethrowRuntimeException(failure);
+            } finally {
+                setRunning(null);
+            }
+        });
+        stream.await();
+    }
+
+    @Override
+    public void runInCheck(Run run, RunWork work) throws Exception {
+        RunStream stream = new RunStream();
+        runHere(run, work, stream);
+        stream.await();
+    }
+
+    private void runHere(Run run, RunWork work, RunStream stream) throws Exception {
+        if (isDeferred) {
+            stream.subscribe(run, work);
+        } else {
+            work.run(run);
+        }
+    }
+
+    private synchronized void setRunning(@Nullable Thread thread) {
+        running = thread;
+    }
+
+    @Override
+    public boolean cancel(boolean interrupts) {
+        synchronized (this) {
+            if (interrupts && running != null && !isDone()) {
+                running.interrupt();
+            }
+        }
+        return super.cancel(interrupts);
+    }
+
+    /** Whether the job has no run left, so that another one may take its name. */
+    boolean isSpent() {
+        return trigger.isSpent();
+    }
+
+    /** Returns 0 unless this instance leads, and waits for the job's next slot. */
+    @Override
+    public long getDelay(TimeUnit unit) {
+        return schedule.get()
+                .filter(started -> !isDone())
+                .flatMap(started -> started.health().slot())
+                .map(slot -> unit.convert(Duration.between(Instant.now(), slot)))
+                .orElse(0L);
+    }
+
+    @Override
+    public int compareTo(Delayed other) {
+        return Long.compare(getDelay(TimeUnit.MILLISECONDS), other.getDelay(TimeUnit.MILLISECONDS));
+    }
+}

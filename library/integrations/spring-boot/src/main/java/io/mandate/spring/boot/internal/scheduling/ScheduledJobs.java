@@ -1,0 +1,138 @@
+package io.mandate.spring.boot.internal.scheduling;
+
+import io.mandate.election.FailedRuns;
+import io.mandate.election.MissedRuns;
+import io.mandate.election.Schedule;
+import io.mandate.election.job.SessionGuard;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.spring.boot.LeaderTasks;
+import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.calls.Calls;
+import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
+import io.mandate.spring.boot.internal.checks.JobObserver.Policies;
+import io.mandate.spring.boot.internal.jobs.JobDefaults;
+import io.mandate.spring.boot.internal.jobs.JobDefinition;
+import io.mandate.spring.boot.internal.jobs.JobGuard;
+import io.mandate.spring.boot.internal.jobs.JobRegistry;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+
+/**
+ * Defines a job for each declared task that Spring's scheduler is asked for, and wraps the tasks in code. Thread-safe.
+ */
+public final class ScheduledJobs implements ApplicationListener<ContextClosedEvent>, Ordered {
+    private static final Logger LOG = LoggerFactory.getLogger(ScheduledJobs.class);
+
+    private static final Policies AS_IN_SPRING =
+            new Policies(MissedRuns.SKIP, FailedRuns.NEXT_SLOT, Integer.MAX_VALUE, 1);
+
+    private final ApplicationContext context;
+    private final JobDefaults defaults;
+    private final Function<String, ApplicationCandidate> candidates;
+    private volatile boolean isClosing;
+
+    /** @param candidates finds a candidate by the text that an annotation has for its election */
+    public ScheduledJobs(
+            ApplicationContext context, JobDefaults defaults, Function<String, ApplicationCandidate> candidates) {
+        this.context = context;
+        this.defaults = defaults;
+        this.candidates = candidates;
+    }
+
+    /** As {@link LeaderTasks#guarded(String, String, Runnable)}. */
+    public Runnable guarded(String election, String name, Runnable task) {
+        Objects.requireNonNull(task, "task");
+        SessionGuard guard;
+        try {
+            guard = defaults.sessions();
+        } catch (IllegalArgumentException | IllegalStateException refused) {
+            throw new MandateConfigurationException(
+                    refused,
+                    "Correct that for the task '" + name + "', and inject LeaderTasks by a field or a parameter.");
+        }
+        DeclaredTask declared = new DeclaredTask(election, Objects.requireNonNull(name, "name"), null);
+        return new LeaderTask(declared, candidates.apply(election), guard, task);
+    }
+
+    /** Returns the future by which Spring cancels the job. */
+    ScheduledFuture<?> add(DeclaredTask declared, Runnable task, SpringTrigger trigger, SchedulerThreads threads) {
+        threads.resolve();
+        warnIfTooOften(declared.name(), trigger);
+        String origin = "the job '" + declared.name() + "'";
+        JobGuard guard;
+        try {
+            guard = new JobGuard.Session(defaults.sessions(), true);
+        } catch (IllegalArgumentException | IllegalStateException refused) {
+            throw JobDefinition.refused(origin, refused);
+        }
+        JobRegistry jobs = candidates.apply(declared.election()).jobs();
+        Method method = declared.method();
+        String name = freeName(declared, jobs);
+        ScheduledJob job = new ScheduledJob(
+                trigger,
+                run -> submit(threads, run),
+                method != null && Calls.isDeferred(method),
+                () -> jobs.scheduleOf(name));
+        JobDefinition.Timing timing = new JobDefinition.Timing(trigger::schedule, AS_IN_SPRING, false, limits -> {});
+        jobs.add(new JobDefinition(name, origin, timing, job, guard, (run, pieces) -> task.run()), defaults);
+        var _ = job.whenComplete((none, cancelled) -> jobs.remove(name));
+        return job;
+    }
+
+    /** Ends a spent job of the same name. Further instances of a prototype bean get a number after the name. */
+    private static String freeName(DeclaredTask declared, JobRegistry jobs) {
+        String name = declared.name();
+        if (declared.method() == null
+                && jobs.named(name).map(JobDefinition::threads).orElse(null) instanceof ScheduledJob older
+                && older.isSpent()) {
+            older.complete(name);
+        }
+        for (int number = 2; declared.method() != null && jobs.named(name).isPresent(); number++) {
+            name = declared.name() + "-" + number;
+        }
+        return name;
+    }
+
+    private static void warnIfTooOften(String name, SpringTrigger trigger) {
+        trigger.period()
+                .filter(period -> period.compareTo(Schedule.PERIOD_MIN) < 0)
+                .ifPresent(period -> LOG.warn(
+                        "job-period-too-short job={} period={} consequence=\"its runs begin at least {} ms apart\""
+                                + " remedy=\"{}\"",
+                        LogText.word(name),
+                        period,
+                        Schedule.PERIOD_MIN.toMillis(),
+                        "choose a longer period, or loop within the run"));
+    }
+
+    /** A run that a closing scheduler rejects waits until the election is left, so the next leader runs its slot. */
+    private void submit(SchedulerThreads threads, Runnable run) {
+        try {
+            threads.execute(run);
+        } catch (RejectedExecutionException rejected) {
+            if (!isClosing) {
+                throw rejected;
+            }
+        }
+    }
+
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        isClosing |= event.getApplicationContext() == context;
+    }
+
+    /** Comes before the schedulers, which shut down at the same event. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+}

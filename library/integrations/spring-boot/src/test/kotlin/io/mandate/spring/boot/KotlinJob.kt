@@ -1,0 +1,29 @@
+package io.mandate.spring.boot
+
+import io.mandate.election.job.SessionGuard
+import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.withContext
+import org.springframework.jdbc.core.JdbcTemplate
+import org.springframework.scheduling.annotation.Scheduled
+
+class KotlinJob {
+    @Scheduled(fixedDelayString = "P1D")
+    @LeaderOnly(guarded = true)
+    fun run() = check(SessionGuard.isActive())
+}
+
+open class KotlinSuspendingJob(
+    private val jdbc: JdbcTemplate,
+    private val wait: Runnable,
+) {
+    @Scheduled(fixedRateString = "P1D")
+    @LeaderOnly(guarded = true)
+    open suspend fun run() {
+        withContext(Dispatchers.IO) {
+            check(SessionGuard.isActive()) { "the guard has stayed behind" }
+            wait.run()
+            jdbc.update("INSERT INTO invoice VALUES ('late')")
+        }
+        error("after the suspension")
+    }
+}
