@@ -65,6 +65,7 @@
     <module>verify/system/nemesis</module>
     <module>verify/bank</module>
     <module>verify/jobs</module>
+    <module>verify/stack</module>
     <module>verify/programs</module>
     <module>verify/fuzz</module>
     <module>verify/specs</module>

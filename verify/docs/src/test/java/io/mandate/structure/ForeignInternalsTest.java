@@ -30,8 +30,9 @@ class ForeignInternalsTest {
     /** These reflect only on the application's own classes, or on a public API that may be absent. */
     private static final List<String> HARMLESS = List.of(
             "jobs/JobMethod",
-            "methods/GuardedMethods",
-            "sessions/Escapes",
+            "annotations/GuardUse",
+            "scan/BeanProxies",
+            "jdbc/Escapes",
             "pools/Pools",
             "internal/Proxies",
             "jdbc/PostgresDriver",

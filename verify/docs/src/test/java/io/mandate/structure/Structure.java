@@ -23,8 +23,7 @@ final class Structure {
     private static final String ELECTION_TYPES = "election.types";
 
     private static final String DRIVERS =
-            "io\\.mandate\\.(election\\.internal\\.(jobs\\.(driver|admin)|moves|elections\\.(lock|candidate|loop))"
-                    + "|spring\\.boot\\.internal\\.calls)";
+            "io\\.mandate\\.(election\\.internal\\.(jobs\\.(driver|admin)|moves|elections\\.(lock|candidate|loop)))";
 
     private final Dependencies modules = new Dependencies();
     private final SortedMap<String, Dependencies> packagesByModule = new TreeMap<>();
@@ -98,15 +97,13 @@ final class Structure {
     }
 
     /**
-     * The package, except for the APIs of elections and of the starter. Each is one package, so that users import one,
-     * and has two parts: the types that the library below it takes and returns, and the classes that call what is
-     * below.
+     * The package, except for the API of elections. That is one package, so that users import one, and has two parts:
+     * the types that the library below it takes and returns, and the classes that call what is below.
      */
     private static String part(JavaClass type) {
         String name = packageName(type);
         return switch (name) {
             case "election" -> createsWhatIsBelow(type) ? name : ELECTION_TYPES;
-            case "spring.boot" -> createsWhatIsBelow(type) ? name : "spring.boot.types";
             case "election.internal.elections.runtime" -> "election";
             case "election.internal.stores.emulation" -> "election.store.records";
             case "election.internal" -> ELECTION_TYPES;

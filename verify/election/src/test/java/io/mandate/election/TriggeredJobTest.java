@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -371,6 +373,140 @@ class TriggeredJobTest {
         fleet.runUntil(12);
 
         assertThat(fleet.slotsOf("job")).startsWith(10L);
+    }
+
+    /** A trigger of the application's own, which has no description. */
+    private record Own(Supplier<Optional<Instant>> start, UnaryOperator<Optional<Instant>> next) implements JobTrigger {
+        @Override
+        public String description() {
+            return "its own";
+        }
+
+        @Override
+        public boolean isDescribed() {
+            return false;
+        }
+
+        @Override
+        public boolean hasFixedTimes() {
+            return false;
+        }
+
+        @Override
+        public boolean restarts() {
+            return true;
+        }
+
+        @Override
+        public Optional<Instant> first() {
+            return start.get();
+        }
+
+        @Override
+        public Optional<Instant> after(Instant slot, Instant began, Instant ended) {
+            return next.apply(Optional.of(ended));
+        }
+    }
+
+    private Instant now() {
+        return fleet.process("operator").now().wallTime();
+    }
+
+    private Own onceIn(long seconds) {
+        Optional<Instant> date = Optional.of(now().plusSeconds(seconds));
+        return new Own(() -> date, ended -> Optional.empty());
+    }
+
+    private Own hourly() {
+        UnaryOperator<Optional<Instant>> next = after ->
+                after.map(time -> Schedule.fixedRate(Duration.ofHours(1)).next(time, time));
+        return new Own(() -> next.apply(Optional.of(now())), next);
+    }
+
+    private LeaderSchedule schedule(Election election, JobTrigger trigger) {
+        return election.schedule(FrameworkJobs.schedule(trigger))
+                .name("job")
+                .start(fleet.slowWork("job", Duration.ZERO));
+    }
+
+    /** Returns the instance that is left after a rolling deployment. Another job keeps it in the election. */
+    private Election rolledOut() {
+        List<Election> both = new ArrayList<>();
+        for (String instance : List.of("former", "present")) {
+            both.add(fleet.join(instance));
+            both.getLast()
+                    .schedule(Schedule.fixedRate(Duration.ofDays(1)))
+                    .name("other")
+                    .start((term, slot) -> {});
+            fleet.runUntil(20L * both.size());
+        }
+        fleet.soon(both.getFirst().closeAsync());
+        fleet.runUntil(60);
+        return both.getLast();
+    }
+
+    @Test
+    void aTaskThatTheLeaderSchedulesAgainBeginsAnew() {
+        Election leader = rolledOut();
+        LeaderSchedule daily = schedule(leader, new Trigger(86_400, false, 70));
+        fleet.runUntil(200);
+        fleet.soon(daily.closeAsync());
+        schedule(leader, new Trigger(86_400, false, 300));
+        fleet.runUntil(600);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(130L, 500L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewDateOfAOneTimeTaskRunsOnceUnderAnyLeader(boolean handsOver) {
+        Election leader = rolledOut();
+        LeaderSchedule mailing = schedule(leader, onceIn(10));
+        fleet.runUntil(100);
+        fleet.soon(mailing.closeAsync());
+        Own second = onceIn(100);
+        if (handsOver) {
+            deploy("next", second);
+            fleet.runUntil(130);
+            fleet.soon(leader.closeAsync());
+        } else {
+            schedule(leader, second);
+        }
+        fleet.runUntil(300);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(70L, 200L);
+    }
+
+    @Test
+    void aSuccessorDoesNotRepeatADate() {
+        Own mailing = onceIn(10);
+        Election first = deploy("first", mailing);
+        deploy("second", mailing);
+        fleet.runUntil(30);
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(100);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(10L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTaskThatIsTurnedOnAgainRunsNoSlotOfItsTimeOff(boolean inAnotherProcess) {
+        Election leader = rolledOut();
+        LeaderSchedule dunning = schedule(leader, hourly());
+        fleet.runUntil(100);
+        fleet.soon(dunning.closeAsync());
+        fleet.runUntil(4_000);
+        if (inAnotherProcess) {
+            deploy("next", hourly());
+            fleet.runUntil(4_030);
+            fleet.soon(leader.closeAsync());
+        } else {
+            schedule(leader, hourly());
+        }
+        fleet.runUntil(7_300);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(7_200L);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.mandate.election.internal;
 
 import io.mandate.election.Run;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,6 +78,16 @@ public abstract class RunSignals {
 
     /** Reports that the work skips what its slot has committed. */
     public void countsOnce() {}
+
+    /** Returns after how long the run counts as slow; empty if its job has no successful run to compare with. */
+    public Optional<Duration> slowAfter() {
+        return Optional.empty();
+    }
+
+    /** Asks the store whether another candidate is in the election. Completes with false if the store fails. */
+    public CompletableFuture<Boolean> hasOtherCandidate() {
+        return CompletableFuture.completedFuture(false);
+    }
 
     /** Completes when the run is to stop waiting for a framework's thread, because the framework has shut down. */
     public CompletableFuture<Boolean> abandoned() {

@@ -12,6 +12,7 @@ import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.internal.Proxies;
 import io.mandate.election.internal.jdbc.runs.RunPieces;
+import io.mandate.election.internal.jdbc.sessions.SparedSessions;
 import io.mandate.election.internal.jdbc.sql.Transaction;
 import io.mandate.election.internal.jdbc.turns.PoolShare;
 import io.mandate.election.internal.jobs.driver.ElectionCheck;
@@ -101,8 +102,10 @@ public final class JdbcJob {
         if (dataSource instanceof WatchedDataSource watched) {
             return watched;
         }
-        return Proxies.of(WatchedDataSource.class, (method, arguments) -> switch (method.getName()) {
+        SparedSessions spared = new SparedSessions();
+        return Proxies.of(SparedSessions.Holder.class, (method, arguments) -> switch (method.getName()) {
             case "unwatched" -> dataSource;
+            case "sparedSessions" -> spared;
             case "getConnection" ->
                 RunContext.current()
                         .connect(dataSource, () -> (Connection) Proxies.forward(dataSource, method, arguments));

@@ -105,7 +105,7 @@ public final class SessionGuard {
             // Leave the check to the first use: the database may be down, or a routing source have no tenant yet.
             isDown = true;
         }
-        return new SessionGuard(settings, logins.with(target, isDown), observer);
+        return new SessionGuard(settings, logins.with(dataSource, isDown), observer);
     }
 
     /**
@@ -138,8 +138,8 @@ public final class SessionGuard {
 
     /**
      * Returns a guard whose new leader ends the sessions of its predecessor after 50 ms (true, the default), or only
-     * waits for them (false). With false, a {@link JdbcJob} on one of this guard's data sources does not end them
-     * either.
+     * waits for them (false). With false, a {@link JdbcJob} on one of this guard's watched data sources does not end
+     * them either.
      */
     public SessionGuard endStaleSessions(boolean end) {
         return new SessionGuard(
@@ -164,10 +164,15 @@ public final class SessionGuard {
     /** Returns work for a schedule, which runs the given work under this guard. */
     public RunWork around(RunWork work) {
         Objects.requireNonNull(work, "work");
-        return run -> call(run.term(), () -> {
-            work.run(run);
-            return run;
-        });
+        return run -> {
+            try (var _ = enter(run.term())) {
+                try {
+                    work.run(run);
+                } catch (Exception failure) {
+                    throw GuardedSessions.explained(run.term(), failure);
+                }
+            }
+        };
     }
 
     /**

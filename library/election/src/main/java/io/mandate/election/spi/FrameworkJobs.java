@@ -6,17 +6,19 @@ import io.mandate.election.Schedule;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.elections.runtime.ScheduleAccess;
 import io.mandate.election.internal.jdbc.runs.JobRunner;
+import io.mandate.election.internal.jdbc.sessions.GuardedSessions;
 import io.mandate.election.internal.jobs.rules.TriggerSlots;
 import io.mandate.election.internal.jobs.triggers.BorrowedThread;
+import io.mandate.election.internal.jobs.triggers.ThreadQueue;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.threads.RunPool;
 import io.mandate.election.spi.jdbc.TaskSubmission;
+import io.mandate.election.spi.trigger.FrameworkScheduler;
 import io.mandate.election.spi.trigger.JobTrigger;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executor;
 import javax.sql.DataSource;
 
 /**
@@ -41,14 +43,33 @@ public final class FrameworkJobs {
     }
 
     /**
-     * Runs a task on a framework's thread, and waits for it on the run's thread. The wait for that thread counts
-     * towards no time limit, and if the candidate hands over meanwhile, its successor runs the slot. The task gets the
-     * run's interruptions and MDC. Its exception is thrown on both threads.
+     * The threads of one scheduler of a framework, which the runs of its jobs share.
      *
-     * @param scheduler takes the task; it may drop the task while the framework shuts down
+     * <p>A task that hangs would keep all later runs from the scheduler's thread, and so from every instance. So while
+     * another candidate is alive, the runs go on one at a time beside a task that is slow. A run is slow by the rule of
+     * {@link io.mandate.election.JobProgress.Running#slowAt}, and any other task after five minutes.
      */
-    public static void continueOn(Run run, Executor scheduler, Runnable task) throws Exception {
-        BorrowedThread.run(run, scheduler, task);
+    public static final class Threads {
+        private final ThreadQueue queue = new ThreadQueue(System::nanoTime);
+
+        public Threads() {}
+
+        /**
+         * Runs a task on the scheduler, and waits for it on the run's thread. The wait for the scheduler counts towards
+         * no time limit, and if the candidate hands over meanwhile, its successor runs the slot. The task gets the
+         * run's interruptions and MDC. Its exception is thrown on both threads.
+         */
+        public void continueOn(Run run, FrameworkScheduler scheduler, Runnable task) throws Exception {
+            BorrowedThread.run(run, queue, scheduler, task);
+        }
+    }
+
+    /**
+     * Returns the exception with which a session-guarded run has to fail. If the database has failed because another
+     * leader has replaced this one, it says so. Call this while the run is still under its guard.
+     */
+    public static Exception explained(Run run, Exception failure) {
+        return GuardedSessions.explained(run.term(), failure);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.mandate.election.spi.trigger;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * A framework's rule for when a job is due next. The leader asks after each run and in each new term, and stores the
@@ -35,4 +36,13 @@ public interface JobTrigger {
 
     /** Returns when the run after the given one is due; empty if never. That run may have been on another instance. */
     Optional<Instant> after(Instant slot, Instant began, Instant ended);
+
+    /**
+     * Returns the executor on which the times are asked for and the runs begin; empty for that of the election. It must
+     * neither block nor reject a task, nor run it on the calling thread. Virtual threads suit runs that only wait for a
+     * thread of the framework.
+     */
+    default Optional<Executor> threads() {
+        return Optional.empty();
+    }
 }

@@ -61,7 +61,7 @@ class MigrationsTest {
     @Test
     void flywayMakesTheTablesFromTheJarsBeforeTheStoreIsUsed() {
         application("flyway")
-                .withPropertyValues("spring.flyway.locations=classpath:META-INF/mandate/sql/{vendor}")
+                .withPropertyValues("spring.flyway.locations=classpath:META-INF/mandate/flyway/{vendor}")
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertAUserWithoutCreateCanWork();

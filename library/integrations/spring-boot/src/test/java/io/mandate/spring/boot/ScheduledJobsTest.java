@@ -335,16 +335,24 @@ class ScheduledJobsTest extends ScheduledJobsFixture {
         assertThat(app.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class);
     }
 
-    static class BehindObject {
+    static class Superclass {}
+
+    static class Subclass extends Superclass {
+        @Scheduled(cron = "@daily")
+        @LeaderOnly(guarded = true)
+        void work() {}
+    }
+
+    static class BehindSuperclass {
         @Bean
-        Object pair() {
-            return new Pair();
+        Superclass job() {
+            return new Subclass();
         }
     }
 
     @Test
     void aJobThatCouldNotBeGuardedStopsTheStart() {
-        assertThatThrownBy(() -> start("", BehindObject.class)).hasMessageContaining("@Bean method");
+        assertThatThrownBy(() -> start("", BehindSuperclass.class)).hasMessageContaining("@Bean method");
         assertThatThrownBy(() -> instances.start("", Scheduling.class, Steps.class, Pair.class))
                 .hasMessageContaining("there is no DataSource bean");
     }

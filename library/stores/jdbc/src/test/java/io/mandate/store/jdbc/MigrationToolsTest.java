@@ -11,6 +11,7 @@ import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.spi.TermText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("servers")
 class MigrationToolsTest {
     private static final String SHIPPED = "META-INF/mandate/sql";
+    private static final String CALLBACKS = "META-INF/mandate/flyway/";
 
     /** The files that 771cf597 and 076d16a0 shipped, which Flyway cannot run on MySQL and MariaDB. */
     private static final String FIRST = "migrations/076d16a0";
@@ -82,6 +84,62 @@ class MigrationToolsTest {
             migrate(tool, used);
             assertKept(used);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mysql", "mariadb", "h2"})
+    void theCallbackMakesTheTablesAndLetsAReleaseWithoutMandateStart(String vendor) throws Exception {
+        String url = database(vendor);
+        Files.writeString(migrations.resolve("V1__orders.sql"), "CREATE TABLE orders (id INT);");
+        flyway(url).migrate();
+
+        withCallback(url, vendor).migrate();
+        assertThat(Server.text(url, "SELECT COUNT(*) FROM mandate")).isEqualTo("0");
+        use(vendor, url);
+        withCallback(url, vendor).migrate();
+
+        flyway(url).validate();
+        assertKept(url);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mysql", "mariadb", "h2"})
+    void aDatabaseWithTheRepeatableMigrationsStartsWithTheCallbackAndGoesBack(String vendor) throws Exception {
+        String url = database(vendor);
+        Flyway released = Flyway.configure()
+                .dataSource(url, null, null)
+                .locations("classpath:" + SECOND + "/" + vendor)
+                .load();
+        released.migrate();
+        use(vendor, url);
+
+        assertThat(withCallback(url, vendor).migrate().migrationsExecuted).isZero();
+        flyway(url).validate();
+        released.migrate();
+        withCallback(url, vendor).migrate();
+        assertKept(url);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mysql", "mariadb", "h2"})
+    void theCallbackHasTheShippedDefinitions(String vendor) throws IOException {
+        copy(SHIPPED, vendor);
+        String callback;
+        try (InputStream text =
+                getClass().getClassLoader().getResourceAsStream(CALLBACKS + vendor + "/afterMigrate__mandate.sql")) {
+            callback = new String(Objects.requireNonNull(text).readAllBytes(), StandardCharsets.UTF_8);
+        }
+        for (Path file : sorted(migrations)) {
+            assertThat(Files.readString(file).replaceAll("--.*", "").strip().split(";"))
+                    .allSatisfy(table -> assertThat(callback).containsIgnoringWhitespaces(table));
+        }
+    }
+
+    private Flyway withCallback(String url, String vendor) {
+        return Flyway.configure()
+                .dataSource(url, null, null)
+                .locations("filesystem:" + migrations, "classpath:" + CALLBACKS + vendor)
+                .load();
     }
 
     static List<Arguments> releasedMigrations() {

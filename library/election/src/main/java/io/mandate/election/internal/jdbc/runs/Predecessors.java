@@ -5,11 +5,11 @@ import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.GuardSchema;
 import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
-import io.mandate.election.internal.jdbc.sessions.FormerLeaders;
-import io.mandate.election.internal.jdbc.sessions.SessionFence;
 import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes.Settings;
 import io.mandate.election.internal.jdbc.pools.SpareConnections;
+import io.mandate.election.internal.jdbc.sessions.FormerLeaders;
+import io.mandate.election.internal.jdbc.sessions.SessionFence;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
@@ -203,7 +203,7 @@ final class Predecessors {
             try {
                 FenceTable table = FenceTable.of(idle.connection(), new GuardSchema(place.schema), options);
                 FormerLeaders.endTransactions(table, term);
-                FormerLeaders.endSessions(table, term, dataSource.unwatched());
+                FormerLeaders.endSessions(table, term, dataSource);
             } finally {
                 if (wasReadOnly) {
                     connection.setReadOnly(true);

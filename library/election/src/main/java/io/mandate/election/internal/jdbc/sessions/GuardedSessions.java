@@ -1,7 +1,11 @@
 package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.Term;
+import io.mandate.election.TermEnd;
+import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermLineage;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.run.RunGuard;
 import io.mandate.election.internal.run.Terms;
@@ -78,6 +82,28 @@ public final class GuardedSessions implements RunGuard {
                 .andThen(() -> guards.stream()
                         .filter(guard -> !before.guards.contains(guard))
                         .forEach(TermSessions::sweep));
+    }
+
+    /**
+     * Returns the exception for a failure of work under this thread's guard for the term. A replaced leader learns only
+     * that its connection has failed, so the exception says that it was replaced if the fence shows that.
+     */
+    public static Exception explained(Term term, Exception failure) {
+        if (!term.remaining().isZero() || !SqlFailures.isOfDatabase(failure)) {
+            return failure;
+        }
+        TermLineage lineage = TermAccess.stateOf(term).lineage();
+        if (!lineage.isReplaced(term)) {
+            current().guards.stream().filter(guard -> guard.term == term).forEach(TermSessions::lookForSuccessor);
+        }
+        if (!lineage.isReplaced(term)) {
+            return failure;
+        }
+        Exception replaced = new TermEndedException(
+                "this leader was replaced during the run, and the database has refused its further work: " + term,
+                TermEnd.SUPERSEDED);
+        replaced.initCause(failure);
+        return replaced;
     }
 
     @Override

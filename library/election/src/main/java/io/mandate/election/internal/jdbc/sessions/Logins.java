@@ -3,6 +3,7 @@ package io.mandate.election.internal.jdbc.sessions;
 import io.mandate.election.internal.jdbc.pools.SpareConnections;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
 import io.mandate.election.internal.jdbc.sql.MySqlSession;
+import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -23,12 +24,14 @@ public final class Logins {
 
     private static final class Source {
         private final DataSource dataSource;
+        private final SparedSessions spared;
         private final boolean wasDown;
         private final AtomicBoolean wasVisitedAgain = new AtomicBoolean();
         private volatile @Nullable Site site;
 
-        Source(DataSource dataSource, boolean wasDown) {
-            this.dataSource = dataSource;
+        Source(WatchedDataSource watched, boolean wasDown) {
+            this.dataSource = watched.unwatched();
+            this.spared = SparedSessions.of(watched);
             this.wasDown = wasDown;
         }
 
@@ -57,7 +60,7 @@ public final class Logins {
     }
 
     /** Returns these logins and one more, which is asked for its database now unless it is down. */
-    public Logins with(DataSource dataSource, boolean isDown) {
+    public Logins with(WatchedDataSource dataSource, boolean isDown) {
         Source added = new Source(dataSource, isDown);
         if (!isDown) {
             added.visit();
@@ -69,7 +72,7 @@ public final class Logins {
 
     /** Keeps jobs of the other form from ending stale sessions of these data sources. */
     public void spareStaleSessions() {
-        all.forEach(source -> FormerLeaders.spare(source.dataSource));
+        all.forEach(source -> source.spared.spare());
     }
 
     /** Returns the data sources other than this one. Call their methods outside any guard. */

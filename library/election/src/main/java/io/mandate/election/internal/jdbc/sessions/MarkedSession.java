@@ -161,6 +161,15 @@ final class MarkedSession {
         return true;
     }
 
+    /** Reads the session's fence on another connection, because a successor may have ended this one. */
+    void readFence() {
+        try (Connection second = more.open()) {
+            fence.noteSuccessor(second, mark);
+        } catch (SQLException | RuntimeException failure) {
+            logFailure(failure);
+        }
+    }
+
     /** Hides the mark from successors. This takes a second connection, because the marked session is in use. */
     void retire(Logins logins) {
         try (Connection second = more.open()) {

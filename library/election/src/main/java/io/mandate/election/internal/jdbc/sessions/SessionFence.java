@@ -415,6 +415,18 @@ public final class SessionFence {
         }
     }
 
+    /** Reads the fence that has admitted a mark, and tells the term's lineage if another instance has taken it. */
+    void noteSuccessor(Connection connection, SessionMark mark) throws SQLException {
+        try (AutoCommit idle = AutoCommit.on(connection)) {
+            FenceRow row = table(idle.connection(), mark.table()).read(" FOR UPDATE");
+            if (row != null) {
+                var _ = TermAccess.stateOf(term)
+                        .lineage()
+                        .actingAt(row.token(), row.fence().writer(), term);
+            }
+        }
+    }
+
     /**
      * Advances the fence row to its next stamp, so that a successor neither waits for nor ends any session whose mark
      * has the old stamp.

@@ -7,11 +7,16 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientException;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The database sessions of one call under a session guard, and of the tasks that it hands over. Thread-safe. */
 final class TermSessions {
+    /** How long a failed run looks for a successor. A pool waits much longer for a database that is down. */
+    private static final long LOOK_SECONDS_MAX = 2;
+
     final Term term;
     final SessionOptions options;
 
@@ -30,6 +35,7 @@ final class TermSessions {
     private volatile @Nullable GuardException refusal;
 
     private volatile boolean isLifted;
+    private volatile @Nullable MarkedSession latest;
 
     TermSessions(Term term, SessionOptions options) {
         this.term = term;
@@ -77,6 +83,7 @@ final class TermSessions {
     MarkedSession add(Borrowing borrowing, Connection physical, Object login, SessionMark mark) throws SQLException {
         MarkedSession session = new MarkedSession(term, fence, mark, physical, login, borrowing);
         marked.put(physical, session);
+        latest = session;
         if (isLifted) {
             marked.remove(physical);
             fence.unmark(borrowing.connection(), mark);
@@ -95,6 +102,16 @@ final class TermSessions {
     /** Removes the marks from the sessions that this thread has given back to their pools still marked. */
     void sweep() {
         marked.values().removeIf(MarkedSession::cleanIfLeftByThisThread);
+    }
+
+    /** Reads the fence of the latest session, which tells the term's lineage of a successor. */
+    void lookForSuccessor() {
+        MarkedSession session = latest;
+        if (session != null) {
+            CompletableFuture.runAsync(session::readFence, Thread::startVirtualThread)
+                    .completeOnTimeout(null, LOOK_SECONDS_MAX, TimeUnit.SECONDS)
+                    .join();
+        }
     }
 
     void lift() {

@@ -11,6 +11,7 @@ import io.mandate.election.internal.jobs.rules.Attempts;
 import io.mandate.election.internal.jobs.rules.JobPolicy;
 import io.mandate.election.internal.jobs.rules.JobRuns;
 import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.jobs.rules.Undone;
 import io.mandate.election.internal.jobs.rules.WorkReport;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.Unfinished.Wait;
@@ -50,6 +51,8 @@ final class RunClock extends RunSignals {
     private final Runnable atTimeLimit;
     private final PieceTally pieces;
     private final boolean isResumed;
+    private final Optional<Duration> slowAfter;
+    private final ElectionDriver election;
 
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WORKING);
     private volatile boolean hasAdvanced;
@@ -86,6 +89,8 @@ final class RunClock extends RunSignals {
         this.atTimeLimit = atTimeLimit;
         this.isResumed = start.isExtra() && run.attempt() > 1;
         this.since = loop.now();
+        this.slowAfter = Undone.slowAfter(job.reports.lastFound());
+        this.election = election;
     }
 
     private void noted(JobRecord record) {
@@ -263,6 +268,16 @@ final class RunClock extends RunSignals {
     @Override
     public boolean isResumed() {
         return isResumed;
+    }
+
+    @Override
+    public Optional<Duration> slowAfter() {
+        return slowAfter;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> hasOtherCandidate() {
+        return election.candidates().handle((all, failure) -> failure == null && all.size() > 1);
     }
 
     WorkReport report() {

@@ -10,6 +10,7 @@ import io.mandate.election.internal.jobs.rules.FailureText;
 import io.mandate.election.internal.jobs.rules.JobRuns;
 import io.mandate.election.internal.threads.InterruptibleRun;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.trigger.JobTrigger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,7 +66,11 @@ final class ScheduledRun {
         this.job = job;
         this.run = start.run();
         this.scheduler = loop;
-        this.workers = election.candidate().workers();
+        this.workers = job.settings
+                .policy()
+                .trigger()
+                .flatMap(JobTrigger::threads)
+                .orElse(election.candidate().workers());
         this.jobs = jobs;
         this.term = term;
         this.signals = new RunClock(job, term.token(), start, election, this::timeLimitPassed);

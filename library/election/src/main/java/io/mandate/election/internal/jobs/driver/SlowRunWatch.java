@@ -27,7 +27,7 @@ final class SlowRunWatch {
         this.loop = loop;
         this.clock = clock;
         this.where = where;
-        this.slowAfter = Undone.slowAfter(reports.lastFound());
+        this.slowAfter = clock.slowAfter();
     }
 
     /** Starts to watch, or checks again. The start of the work and of its piece may have moved since the last check. */

@@ -4,6 +4,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -22,7 +23,8 @@ public final class FailureText {
      * quote a row's values there.
      */
     public static String of(Throwable thrown, JobPolicy policy) {
-        boolean isWrapped = Attempts.Obstacle.of(thrown) != Attempts.Obstacle.NONE;
+        boolean isWrapped = Attempts.Obstacle.of(thrown) != Attempts.Obstacle.NONE
+                || (thrown instanceof UndeclaredThrowableException && thrown.getCause() != null);
         Throwable own = isWrapped ? Objects.requireNonNull(thrown.getCause()) : thrown;
         String message = own.getLocalizedMessage();
         return own.getClass().getName()

@@ -25,11 +25,14 @@ import java.util.stream.Stream;
  *       late tolerance when a term begins do not run.
  *   <li>A leader that follows another one runs each of the fixed times since then, until it is on time.
  *   <li>The slots of a pause do not run.
+ *   <li>A trigger without a description may be another one than the record knows. It is asked as at a start if its slot
+ *       is long past, or if it has none left and names a later date.
  * </ul>
  *
  * @param started when the job was started on this instance
  * @param taken when the present term has first asked
- * @param beginsAnew whether the candidate has found no leader, and the job has not run since
+ * @param beginsAnew whether the candidate has found no leader or has scheduled the job again, and the job has not run
+ *     since
  * @param catchesUp whether the job's last run was not this instance's, and the job has not been on time since
  * @param hasRunHere whether this instance has begun a slot of the job
  */
@@ -54,7 +57,7 @@ record NextSlot(
             return JobStep.Note.of(job);
         }
         Instant oldest = taken.minus(lateTolerance);
-        Instant next = proposed(job);
+        Instant next = trigger.isDescribed() || hasRunHere ? proposed(job) : ofUnknownTrigger(job);
         Instant floor;
         if (trigger.hasFixedTimes()) {
             boolean isOwed = !next.isBefore(started) && !hasRunInTerm(job);
@@ -129,6 +132,24 @@ record NextSlot(
             }
         }
         return after(slot, began, progress.idleSince());
+    }
+
+    /**
+     * Returns the next slot of a trigger that may have changed, or have been turned off, since the record was written.
+     */
+    private Instant ofUnknownTrigger(JobRecord job) {
+        Instant next = proposed(job);
+        Instant through = job.progress().through();
+        if (next.isBefore(started.minus(lateTolerance))) {
+            return first(through);
+        } else if (next.isBefore(Times.NO_SLOT)) {
+            return next;
+        }
+        // A time that counts from now differs at each call, and would repeat a one-time task under each leader.
+        Optional<Instant> date = trigger.first();
+        return date.filter(through.plusMillis(1)::isBefore).isPresent() && date.equals(trigger.first())
+                ? first(through)
+                : next;
     }
 
     /**

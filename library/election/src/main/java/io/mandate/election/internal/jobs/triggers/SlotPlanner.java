@@ -29,6 +29,7 @@ public final class SlotPlanner {
     private final JobPolicy policy;
     private final String fields;
     private final Instant started;
+    private final boolean isScheduledAgain;
 
     private long token;
     private Instant taken = Instant.MIN;
@@ -37,8 +38,14 @@ public final class SlotPlanner {
     private boolean hasRun;
     private @Nullable JobRun lastBegun;
 
-    /** @param fields names the job in the log */
-    public SlotPlanner(ElectionDriver election, Arrival arrival, JobPolicy policy, String fields) {
+    /**
+     * @param fields names the job in the log
+     * @param isScheduledAgain whether the leader has closed a job of this name in its present term. The application has
+     *     then planned the job anew, and what the record expects is void
+     */
+    public SlotPlanner(
+            ElectionDriver election, Arrival arrival, JobPolicy policy, String fields, boolean isScheduledAgain) {
+        this.isScheduledAgain = isScheduledAgain;
         this.election = election;
         this.arrival = arrival;
         this.policy = policy;
@@ -72,7 +79,7 @@ public final class SlotPlanner {
                 && job.runs()
                         .noneMatch(run -> !run.requested()
                                 && run.ended().orElse(run.began()).isAfter(started));
-        (mayBeginAnew ? arrival.wasAlone() : CompletableFuture.completedFuture(false))
+        (mayBeginAnew && !isScheduledAgain ? arrival.wasAlone() : CompletableFuture.completedFuture(mayBeginAnew))
                 .thenApplyAsync(
                         anew -> {
                             catchesUp &= now().isBefore(taken.plus(policy.lateTolerance()));
@@ -80,7 +87,9 @@ public final class SlotPlanner {
                                     trigger, policy.lateTolerance(), started, taken, anew, catchesUp, hasRun);
                         },
                         loop::execute)
-                .thenApplyAsync(slot -> slot.of(job), election.candidate().workers())
+                .thenApplyAsync(
+                        slot -> slot.of(job),
+                        trigger.threads().orElse(election.candidate().workers()))
                 .whenComplete((note, failure) -> loop.execute(() -> {
                     if (failure != null) {
                         LOG.error(

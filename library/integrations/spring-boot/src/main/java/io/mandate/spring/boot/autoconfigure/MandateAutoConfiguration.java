@@ -11,6 +11,7 @@ import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.annotations.GuardUse;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.internal.executors.FollowedExecutors;
+import io.mandate.spring.boot.internal.executors.FollowedSchedulers;
 import io.mandate.spring.boot.internal.jdbc.JobGuards;
 import io.mandate.spring.boot.internal.jdbc.PoolsBehindProxies;
 import io.mandate.spring.boot.internal.jdbc.SessionGuards;
@@ -214,7 +215,7 @@ public class MandateAutoConfiguration {
 
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static LazyGuardUse mandateGuardUse(ListableBeanFactory beans, Environment environment) {
+        static LazyGuardUse mandateGuardUse(ConfigurableListableBeanFactory beans, Environment environment) {
             return new LazyGuardUse(SingletonSupplier.of(
                     () -> SessionGuarding.of(environment).guarded() ? GuardUse.OWN_SCHEDULES : GuardUse.of(beans)));
         }
@@ -232,6 +233,12 @@ public class MandateAutoConfiguration {
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static FollowedExecutors mandateFollowedExecutors(LazyGuardUse use) {
             return new FollowedExecutors(use.found());
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static FollowedSchedulers mandateFollowedSchedulers(LazyGuardUse use) {
+            return new FollowedSchedulers(use.found());
         }
 
         @Bean

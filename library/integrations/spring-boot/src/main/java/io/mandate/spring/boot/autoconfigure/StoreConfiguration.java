@@ -20,6 +20,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -206,14 +207,18 @@ class StoreConfiguration {
     }
 
     /**
-     * Unwraps the proxies that are known to use their target's database. Spring's proxies are recognized by their class
-     * names, because Spring JDBC is an optional dependency.
+     * Unwraps the proxies that are known to use their target's database. They are recognized by their class names,
+     * because Spring JDBC and OpenTelemetry are optional. The store's requests thus stay out of the traces too.
      */
     private static DataSource withoutSpringProxies(DataSource dataSource) {
         if (dataSource instanceof WatchedDataSource watched) {
             return withoutSpringProxies(watched.unwatched());
         }
         String type = dataSource.getClass().getName();
+        if (type.startsWith("io.opentelemetry.")
+                && AopProxyUtils.getSingletonTarget(dataSource) instanceof DataSource traced) {
+            return withoutSpringProxies(traced);
+        }
         boolean transparent = type.equals("org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy")
                 || type.equals("org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy");
         return transparent

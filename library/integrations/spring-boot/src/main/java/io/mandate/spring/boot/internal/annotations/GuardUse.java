@@ -5,22 +5,27 @@ import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.LeaderTasks;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
  * What the declared classes of an application's beans ask of the guards. It is found before the beans exist, because it
- * decides what the starter wraps. Each constant includes those before it.
+ * decides what the starter wraps. The constants are in the order of their needs.
  */
 public enum GuardUse {
     NONE,
+    /** None that can be seen, but a {@code @Bean} method returns a type that may hide the class of a job. */
+    UNKNOWN,
     /** A {@code @GuardedJob}, or a {@code @LeaderScheduled} method with the session guard. */
     OWN_SCHEDULES,
     /** {@code @LeaderOnly(guarded = true)} or {@link LeaderTasks}, whose jobs stay with Spring's scheduler. */
@@ -29,8 +34,16 @@ public enum GuardUse {
     /** The framework's own classes. Its sample applications are in a package below them. */
     private static final Pattern OF_SPRING = Pattern.compile("org\\.springframework\\.(?!samples\\.)");
 
+    /** The packages of types and configurations that hide no job. */
+    private static final Pattern OF_PLATFORM = Pattern.compile(
+            "(javax?|jakarta|kotlin|io\\.mandate\\.spring\\.boot\\.(autoconfigure|internal|console))\\.|" + OF_SPRING);
+
     /** Examines all beans, and creates none. */
-    public static GuardUse of(ListableBeanFactory beans) {
+    public static GuardUse of(ConfigurableListableBeanFactory beans) {
+        return ofDeclaredTypes(beans).or(mayHideJobs(beans) ? UNKNOWN : NONE);
+    }
+
+    private static GuardUse ofDeclaredTypes(ListableBeanFactory beans) {
         return Stream.of(beans.getBeanNamesForType(Object.class, true, false))
                 .flatMap(name -> Stream.ofNullable(beans.getType(name, false)))
                 .map(ClassUtils::getUserClass)
@@ -39,7 +52,30 @@ public enum GuardUse {
                 .reduce(NONE, GuardUse::or);
     }
 
-    public GuardUse or(GuardUse other) {
+    /**
+     * Whether a {@code @Bean} method of the application returns an abstract type of its own, or no more than a task.
+     */
+    public static boolean mayHideJobs(ConfigurableListableBeanFactory beans) {
+        return Stream.of(beans.getBeanDefinitionNames()).anyMatch(name -> {
+            // Asking for the type resolves the factory method.
+            Class<?> type = beans.getType(name, false);
+            Method factory = beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+                    ? definition.getResolvedFactoryMethod()
+                    : null;
+            return type != null
+                    && factory != null
+                    && !isOfPlatform(factory.getDeclaringClass())
+                    && (type == Object.class
+                            || type == Runnable.class
+                            || (Modifier.isAbstract(type.getModifiers()) && !isOfPlatform(type)));
+        });
+    }
+
+    private static boolean isOfPlatform(Class<?> type) {
+        return OF_PLATFORM.matcher(type.getName()).lookingAt();
+    }
+
+    private GuardUse or(GuardUse other) {
         return compareTo(other) >= 0 ? this : other;
     }
 

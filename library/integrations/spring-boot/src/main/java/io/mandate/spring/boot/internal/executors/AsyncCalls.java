@@ -39,7 +39,6 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
  * Propagates the context of a job with a guard to the tasks that it submits to Spring's executors and to the
@@ -102,20 +101,19 @@ public final class AsyncCalls {
                 TaskSubmission submission = TaskSubmission.undelayed(Duration.ZERO);
                 addDecorator(executor, (given, task) -> inQueue(task, work -> SessionGuard.handOver(work, submission)));
             }
-            case TaskScheduler _
-            when isFollowedScheduler(executor.getClass()) -> {
-                Duration awaitedFor = awaitedFor(executor);
-                addDecorator(executor, (given, task) -> inScheduler(given, task, awaitedFor));
-            }
             default -> {}
         }
     }
 
-    /** Whether the tasks of this kind of scheduler get the guard. */
-    static boolean isFollowedScheduler(Class<?> scheduler) {
-        return TaskScheduler.class.isAssignableFrom(scheduler)
-                && (ThreadPoolTaskScheduler.class.isAssignableFrom(scheduler)
-                        || SimpleAsyncTaskExecutor.class.isAssignableFrom(scheduler));
+    /** Adds a task decorator to a scheduler. Returns false if it takes none. */
+    static boolean decorateScheduler(Object scheduler) {
+        Duration awaitedFor = awaitedFor(scheduler);
+        return addDecorator(scheduler, (given, task) -> inScheduler(given, task, awaitedFor));
+    }
+
+    static boolean hasDecorator(Object executor) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(executor);
+        return fields.isReadableProperty(DECORATOR) && fields.getPropertyValue(DECORATOR) != null;
     }
 
     /** Wraps a scheduler's task, unless it is periodic, for the reason that {@link ScheduledTasks} gives. */

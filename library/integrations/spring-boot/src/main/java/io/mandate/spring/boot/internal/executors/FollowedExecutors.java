@@ -3,13 +3,11 @@ package io.mandate.spring.boot.internal.executors;
 import io.mandate.spring.boot.internal.annotations.GuardUse;
 import java.util.function.Supplier;
 import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.task.TaskExecutor;
-import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
-/** Makes the executors, schedulers and {@code @Async} methods of an application with a guard pass that guard on. */
+/** Makes the executors and {@code @Async} methods of an application with a guard pass that guard on. */
 public final class FollowedExecutors implements BeanPostProcessor {
     private final Supplier<GuardUse> use;
 
@@ -33,11 +31,7 @@ public final class FollowedExecutors implements BeanPostProcessor {
         if (bean instanceof ThreadPoolTaskExecutor executor && isNeeded()) {
             AsyncCalls.forgetRejected(executor);
         }
-        return bean instanceof TaskScheduler
-                        && AsyncCalls.isFollowedScheduler(AopProxyUtils.ultimateTargetClass(bean))
-                        && isNeeded()
-                ? ScheduledTasks.advised(bean)
-                : bean;
+        return bean;
     }
 
     private boolean isNeeded() {

@@ -4,14 +4,17 @@ import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import io.mandate.spring.boot.internal.annotations.GuardUse;
+import io.mandate.spring.boot.internal.annotations.JobNames;
 import io.mandate.spring.boot.internal.calls.Invocations;
 import io.mandate.spring.boot.internal.checks.JobObserver;
 import io.mandate.spring.boot.internal.properties.JobSettings.SessionGuarding;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -19,9 +22,9 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.RawTargetAccess;
-import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -46,10 +49,15 @@ public final class WatchedDataSources implements BeanPostProcessor {
 
     private final SessionGuarding guarding;
     private final SingletonSupplier<GuardReports> reports;
+    private final ListableBeanFactory beans;
+
+    /** The data sources that are being initialised, as they were before another post-processor could wrap them. */
+    private final Map<String, DataSource> declared = new ConcurrentHashMap<>();
 
     /** @param beforeBorrowing runs on each thread that asks for a connection */
     public WatchedDataSources(
             ListableBeanFactory beans, SessionGuarding guarding, Supplier<GuardUse> use, Runnable beforeBorrowing) {
+        this.beans = beans;
         this.use = use;
         this.beforeBorrowing = beforeBorrowing;
         this.guarding = guarding;
@@ -59,34 +67,61 @@ public final class WatchedDataSources implements BeanPostProcessor {
     }
 
     @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof DataSource dataSource) {
+            declared.put(name, dataSource);
+        }
+        return bean;
+    }
+
+    @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return bean instanceof DataSource dataSource && (observer.obtain().isPresent() || use.get() != GuardUse.NONE)
-                ? watched(dataSource, name.replaceFirst("^scopedTarget\\.", ""))
-                : bean;
+        DataSource original = declared.remove(name);
+        if (!(bean instanceof DataSource dataSource)) {
+            return bean;
+        }
+        DataSource own = Objects.requireNonNullElse(original, dataSource);
+        boolean isNeeded = observer.obtain().isPresent()
+                || switch (use.get()) {
+                    case NONE -> false;
+                    // A proxy of another type could fail an application that has no job after all.
+                    case UNKNOWN -> canBeExtended(dataSource) || !own.getClass().isInstance(dataSource);
+                    case OWN_SCHEDULES, SPRINGS_SCHEDULES -> true;
+                };
+        return isNeeded ? watched(dataSource, own, name) : bean;
     }
 
     /** Wraps a data source in a proxy that shows its connections to the guards, unless it has such a proxy already. */
-    private DataSource watched(DataSource target, String name) {
+    private DataSource watched(DataSource target, DataSource original, String bean) {
         if (target instanceof TransactionAwareDataSourceProxy aware && !(target instanceof WatchedDataSource)) {
             // Wrap the target instead of Spring's proxy, because transactions are bound to the target, and the proxy
             // hands out the target's connections.
-            aware.setTargetDataSource(watched(Objects.requireNonNull(aware.getTargetDataSource()), name));
+            aware.setTargetDataSource(watched(Objects.requireNonNull(aware.getTargetDataSource()), original, bean));
             return aware;
         }
+        String name = JobNames.withoutScope(bean);
         reports.obtain().name(WatchedDataSource.targetOf(target), name);
         if (target instanceof WatchedDataSource) {
             return target;
         }
         boolean isLeftOut = guarding.unguardedDataSources().contains(name);
-        ProxyFactory proxy = new ProxyFactory(target);
-        proxy.setProxyTargetClass(canBeExtended(ClassUtils.getUserClass(target)));
+        FixedTarget proxy = new FixedTarget(target);
+        proxy.setProxyTargetClass(canBeExtended(target));
         proxy.addInterface(Watched.class);
         proxy.addAdvice((MethodInterceptor) call -> invoke(target, isLeftOut, (ProxyMethodInvocation) call));
-        return (DataSource) proxy.getProxy();
+        return (DataSource) proxy.proxyOf(
+                original,
+                () -> beans.getBeanProvider(ConfigurationPropertiesBindingPostProcessor.class)
+                        .ifUnique(binder -> binder.postProcessBeforeInitialization(original, bean)));
     }
 
     /** Whether the proxy can be a subclass, which is preferred because it can be injected as the pool's own type. */
-    private static boolean canBeExtended(Class<?> type) {
+    private static boolean canBeExtended(DataSource target) {
+        Class<?> type = ClassUtils.getUserClass(target);
+        // Spring takes some wrappers for generated subclasses, and would extend their superclass.
+        if (!DataSource.class.isAssignableFrom(type)) {
+            return false;
+        }
         Method connect = ClassUtils.getMethod(type, "getConnection", new Class<?>[0]);
         return !Modifier.isFinal(type.getModifiers() | connect.getModifiers())
                 && !Modifier.isPrivate(type.getModifiers());

@@ -6,6 +6,7 @@ import io.mandate.election.job.Pieces;
 import io.mandate.spring.boot.GuardedJob;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
+import io.mandate.spring.boot.internal.annotations.JobNames;
 import io.mandate.spring.boot.internal.checks.JobObserver.Policies;
 import io.mandate.spring.boot.internal.jdbc.JobGuards;
 import java.lang.reflect.Method;
@@ -28,8 +29,9 @@ public record AnnotatedJobs(AnnotationTexts texts, JobDefaults defaults) {
         String origin =
                 (once == null ? "@LeaderScheduled on " : "@GuardedJob on ") + ClassUtils.getQualifiedMethodName(method);
         try {
-            String name =
-                    annotation.name().isEmpty() ? beanName + "." + method.getName() : texts.resolve(annotation.name());
+            String name = annotation.name().isEmpty()
+                    ? JobNames.of(beanName, method.getName())
+                    : texts.resolve(annotation.name());
             return schedule(annotation).map(schedule -> {
                 JobGuard guard = once == null ? sessionGuard(annotation) : transactionGuard(name, bean, method, once);
                 JobMethod body = new JobMethod(bean, method, guard, defaults.observations());

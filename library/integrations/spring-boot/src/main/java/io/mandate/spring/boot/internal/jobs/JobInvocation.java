@@ -6,6 +6,7 @@ import io.mandate.election.Term;
 import io.mandate.election.internal.run.Lasting;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.spring.boot.internal.calls.GuardStep;
 import io.mandate.spring.boot.internal.jdbc.GuardReports;
 import io.mandate.spring.boot.internal.jdbc.GuardReports.Form;
@@ -48,7 +49,11 @@ final class JobInvocation implements RunWork {
                             var _ = lasts
                                     ? GuardStep.lasting(uses.guard(), term, kind)
                                     : GuardStep.withinTerm(uses.guard(), term)) {
-                        body.run(run, null);
+                        try {
+                            body.run(run, null);
+                        } catch (Exception failure) {
+                            throw FrameworkJobs.explained(run, failure);
+                        }
                     }
                 }
                 case JobGuard.Transaction once

@@ -10,6 +10,7 @@ import io.mandate.spring.boot.WithLock;
 import io.mandate.spring.boot.internal.advice.WithLockAdvisor;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
 import io.mandate.spring.boot.internal.annotations.GuardedMethods;
+import io.mandate.spring.boot.internal.annotations.JobNames;
 import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
 import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
@@ -224,6 +225,9 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
 
     /** Checks a job of Spring's scheduler, which is added when Spring schedules it. */
     private void addScheduled(String name, Class<?> type, Method method, LeaderOnly annotation) {
+        if (JobProcessor.isInstalled(beans)) {
+            var _ = JobNames.beanOf(beans, name, type, method);
+        }
         if (JobProcessor.isBypassed(beans)) {
             throw Interception.ignored(
                     LeaderOnly.class,

@@ -87,6 +87,12 @@ public class LeaderAnnotationsConfiguration {
     }
 
     @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static BeanPostProcessor mandateBeanProxies(ConfigurableListableBeanFactory beans) {
+        return new BeanProxies(beans);
+    }
+
+    @Bean
     ScheduledJobs mandateScheduledJobs(
             ApplicationContext context, JobDefaults defaults, ConfigurableListableBeanFactory beans) {
         return new ScheduledJobs(context, defaults, candidatesOf(beans));

@@ -3,6 +3,7 @@ package io.mandate.spring.boot.internal.scheduling;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.LeaderOnly;
 import io.mandate.spring.boot.internal.annotations.GuardUse;
+import io.mandate.spring.boot.internal.annotations.JobNames;
 import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
 import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;
 import io.mandate.spring.boot.internal.calls.Calls;
@@ -26,7 +27,6 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -56,7 +56,7 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
      */
     private static final ScopedValue<Bean> BEAN = ScopedValue.newInstance();
 
-    private @Nullable ConfigurableBeanFactory factory;
+    private @Nullable ConfigurableListableBeanFactory factory;
 
     /**
      * Each proxy that only Mandate has caused, by its target, and each such target by its proxy. Spring files tasks
@@ -73,14 +73,14 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
         this.registrar = registrar;
     }
 
-    /** Puts this class in the place of Spring's processor, if the application has such a job. */
+    /** Puts this class in the place of Spring's processor, if the application may have such a job. */
     public static void install(ConfigurableListableBeanFactory beans) {
         List<String> springs = processors(beans)
                 .filter(name -> beans.getType(name, false) == ScheduledAnnotationBeanPostProcessor.class)
                 .toList();
         if (beans instanceof BeanDefinitionRegistry registry
                 && springs.size() == 1
-                && GuardUse.of(beans) == GuardUse.SPRINGS_SCHEDULES) {
+                && (GuardUse.mayHideJobs(beans) || GuardUse.of(beans) == GuardUse.SPRINGS_SCHEDULES)) {
             RootBeanDefinition definition = new RootBeanDefinition(JobProcessor.class);
             definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
             registry.removeBeanDefinition(springs.getFirst());
@@ -105,7 +105,7 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
     @Override
     public void setBeanFactory(BeanFactory beans) {
         super.setBeanFactory(beans);
-        factory = beans instanceof ConfigurableBeanFactory configurable ? configurable : null;
+        factory = beans instanceof ConfigurableListableBeanFactory configurable ? configurable : null;
         registrar.jobs = () -> beans.getBean(ScheduledJobs.class);
     }
 
@@ -151,9 +151,11 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
             factory.registerDependentBean(RUNTIME_SHUTDOWN, processed.name);
         }
         int number = processed.schedules.merge(method, 1, Integer::sum);
-        String name = processed.name.replaceFirst("^scopedTarget\\.", "").replace('/', '_') + "." + method.getName()
-                + (number == 1 ? "" : "." + number);
-        DeclaredTask task = new DeclaredTask(annotation.election(), name, method);
+        String owner = factory == null
+                ? processed.name
+                : JobNames.beanOf(factory, processed.name, AopProxyUtils.ultimateTargetClass(bean), method);
+        String name = JobNames.of(owner, method.getName() + (number == 1 ? "" : "." + number));
+        DeclaredTask task = new DeclaredTask(annotation.election(), name, bean, method, false);
         Set<ScheduledTask> before = getScheduledTasks();
         ScopedValue.where(Registrar.PROCESSING, task).run(() -> super.processScheduled(scheduled, method, bean));
         if (registrar.getScheduler() == null) {

@@ -29,36 +29,37 @@ record JobScheduler(
 
     @Override
     public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-        return keep(task, () -> SpringTrigger.of(trigger, getClock().getZone()), false)
+        return asJob(task, zone -> SpringTrigger.of(trigger, zone), false)
                 .orElseGet(() -> springs.schedule(task, trigger));
     }
 
     @Override
     public ScheduledFuture<?> schedule(Runnable task, Instant start) {
-        return keep(task, () -> SpringTrigger.once(until(start)), false).orElseGet(() -> springs.schedule(task, start));
+        return asJob(task, zone -> SpringTrigger.once(until(start)), false)
+                .orElseGet(() -> springs.schedule(task, start));
     }
 
     @Override
     public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant start, Duration period) {
-        return keep(task, () -> SpringTrigger.periodic(until(start), period, true), false)
+        return asJob(task, zone -> SpringTrigger.periodic(until(start), period, true), false)
                 .orElseGet(() -> springs.scheduleAtFixedRate(task, start, period));
     }
 
     @Override
     public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Duration period) {
-        return keep(task, () -> SpringTrigger.periodic(Duration.ZERO, period, true), false)
+        return asJob(task, zone -> SpringTrigger.periodic(Duration.ZERO, period, true), false)
                 .orElseGet(() -> springs.scheduleAtFixedRate(task, period));
     }
 
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant start, Duration delay) {
-        return keep(task, () -> SpringTrigger.periodic(until(start), delay, false), true)
+        return asJob(task, zone -> SpringTrigger.periodic(until(start), delay, false), true)
                 .orElseGet(() -> springs.scheduleWithFixedDelay(task, start, delay));
     }
 
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Duration delay) {
-        return keep(task, () -> SpringTrigger.periodic(Duration.ZERO, delay, false), true)
+        return asJob(task, zone -> SpringTrigger.periodic(Duration.ZERO, delay, false), true)
                 .orElseGet(() -> springs.scheduleWithFixedDelay(task, delay));
     }
 
@@ -66,10 +67,10 @@ record JobScheduler(
         return Duration.between(getClock().instant(), start);
     }
 
-    private Optional<ScheduledFuture<?>> keep(Runnable task, Supplier<SpringTrigger> trigger, boolean hasFixedDelay) {
+    private Optional<ScheduledFuture<?>> asJob(
+            Runnable task, Function<ZoneId, SpringTrigger> trigger, boolean hasFixedDelay) {
         return declarations
                 .apply(task)
-                .map(declared -> jobs.get()
-                        .add(declared, task, trigger.get(), new SchedulerThreads(springs, task, hasFixedDelay)));
+                .map(declared -> jobs.get().add(declared, task, trigger, springs, hasFixedDelay));
     }
 }

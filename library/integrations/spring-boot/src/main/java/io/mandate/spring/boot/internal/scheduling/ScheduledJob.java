@@ -4,6 +4,8 @@ import io.mandate.election.LeaderSchedule;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.election.spi.trigger.FrameworkScheduler;
+import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.RunStream;
 import io.mandate.spring.boot.internal.jobs.JobThreads;
 import java.time.Duration;
@@ -11,7 +13,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -20,27 +21,32 @@ import org.springframework.util.ReflectionUtils;
 
 /** A job on Spring's scheduler, and the future by which Spring shows its next run and cancels it. Thread-safe. */
 final class ScheduledJob extends CompletableFuture<Object> implements ScheduledFuture<Object>, JobThreads {
+    private final DeclaredTask declared;
     private final SpringTrigger trigger;
-    private final Executor threads;
-    private final boolean isDeferred;
+    private final FrameworkScheduler scheduler;
+    private final FrameworkJobs.Threads threads;
     private final Supplier<Optional<LeaderSchedule>> schedule;
 
     /** The thread that runs the task; null between runs. Guarded by this object. */
     private @Nullable Thread running;
 
-    /** @param isDeferred whether the task only subscribes to a stream */
     ScheduledJob(
-            SpringTrigger trigger, Executor threads, boolean isDeferred, Supplier<Optional<LeaderSchedule>> schedule) {
+            DeclaredTask declared,
+            SpringTrigger trigger,
+            FrameworkScheduler scheduler,
+            FrameworkJobs.Threads threads,
+            Supplier<Optional<LeaderSchedule>> schedule) {
+        this.declared = declared;
         this.trigger = trigger;
+        this.scheduler = scheduler;
         this.threads = threads;
-        this.isDeferred = isDeferred;
         this.schedule = schedule;
     }
 
     @Override
     public void run(Run run, RunWork work) throws Exception {
         RunStream stream = new RunStream();
-        FrameworkJobs.continueOn(run, threads, () -> {
+        threads.continueOn(run, scheduler, () -> {
             trigger.began(run);
             setRunning(Thread.currentThread());
             try {
@@ -62,7 +68,7 @@ final class ScheduledJob extends CompletableFuture<Object> implements ScheduledF
     }
 
     private void runHere(Run run, RunWork work, RunStream stream) throws Exception {
-        if (isDeferred) {
+        if (Calls.isDeferred(declared.method())) {
             stream.subscribe(run, work);
         } else {
             work.run(run);
@@ -83,9 +89,16 @@ final class ScheduledJob extends CompletableFuture<Object> implements ScheduledF
         return super.cancel(interrupts);
     }
 
-    /** Whether the job has no run left, so that another one may take its name. */
-    boolean isSpent() {
-        return trigger.isSpent();
+    /**
+     * Ends this job if another one of its name succeeds it. A task in code does that once this one has no run left. A
+     * method does it at once, because a refresh builds a bean's new object before it destroys the old one.
+     */
+    void giveWayTo(DeclaredTask next) {
+        if (declared.isInCode()
+                ? next.isInCode() && trigger.isSpent()
+                : declared.method().equals(next.method())) {
+            complete(declared.name());
+        }
     }
 
     /** Returns 0 unless this instance leads, and waits for the job's next slot. */

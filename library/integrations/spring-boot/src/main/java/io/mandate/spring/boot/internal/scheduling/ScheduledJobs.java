@@ -4,19 +4,20 @@ import io.mandate.election.FailedRuns;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Schedule;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.LeaderTasks;
 import io.mandate.spring.boot.MandateConfigurationException;
-import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
 import io.mandate.spring.boot.internal.checks.JobObserver.Policies;
 import io.mandate.spring.boot.internal.jobs.JobDefaults;
 import io.mandate.spring.boot.internal.jobs.JobDefinition;
 import io.mandate.spring.boot.internal.jobs.JobGuard;
 import io.mandate.spring.boot.internal.jobs.JobRegistry;
-import java.lang.reflect.Method;
+import java.time.ZoneId;
+import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
+import org.springframework.scheduling.TaskScheduler;
 
 /**
  * Defines a job for each declared task that Spring's scheduler is asked for, and wraps the tasks in code. Thread-safe.
@@ -38,6 +40,10 @@ public final class ScheduledJobs implements ApplicationListener<ContextClosedEve
     private final ApplicationContext context;
     private final JobDefaults defaults;
     private final Function<String, ApplicationCandidate> candidates;
+
+    /** The threads of each scheduler, by the qualifier that its tasks have. */
+    private final Map<String, FrameworkJobs.Threads> threads = new ConcurrentHashMap<>();
+
     private volatile boolean isClosing;
 
     /** @param candidates finds a candidate by the text that an annotation has for its election */
@@ -59,15 +65,26 @@ public final class ScheduledJobs implements ApplicationListener<ContextClosedEve
                     refused,
                     "Correct that for the task '" + name + "', and inject LeaderTasks by a field or a parameter.");
         }
-        DeclaredTask declared = new DeclaredTask(election, Objects.requireNonNull(name, "name"), null);
+        DeclaredTask declared = DeclaredTask.inCode(election, Objects.requireNonNull(name, "name"), task);
         return new LeaderTask(declared, candidates.apply(election), guard, task);
     }
 
-    /** Returns the future by which Spring cancels the job. */
-    ScheduledFuture<?> add(DeclaredTask declared, Runnable task, SpringTrigger trigger, SchedulerThreads threads) {
-        threads.resolve();
-        warnIfTooOften(declared.name(), trigger);
-        String origin = "the job '" + declared.name() + "'";
+    /**
+     * Returns the future by which Spring cancels the job.
+     *
+     * @param times makes the trigger for the zone of the scheduler's clock
+     */
+    ScheduledFuture<?> add(
+            DeclaredTask declared,
+            Runnable task,
+            Function<ZoneId, SpringTrigger> times,
+            TaskScheduler springs,
+            boolean hasFixedDelay) {
+        SchedulerThreads scheduler = new SchedulerThreads(springs, declared, task, hasFixedDelay, () -> isClosing);
+        SpringTrigger trigger = times.apply(scheduler.resolve());
+        String name = declared.name();
+        warnIfTooOften(name, trigger);
+        String origin = "the job '" + name + "'";
         JobGuard guard;
         try {
             guard = new JobGuard.Session(defaults.sessions(), true);
@@ -75,31 +92,24 @@ public final class ScheduledJobs implements ApplicationListener<ContextClosedEve
             throw JobDefinition.refused(origin, refused);
         }
         JobRegistry jobs = candidates.apply(declared.election()).jobs();
-        Method method = declared.method();
-        String name = freeName(declared, jobs);
-        ScheduledJob job = new ScheduledJob(
-                trigger,
-                run -> submit(threads, run),
-                method != null && Calls.isDeferred(method),
-                () -> jobs.scheduleOf(name));
-        JobDefinition.Timing timing = new JobDefinition.Timing(trigger::schedule, AS_IN_SPRING, false, limits -> {});
+        if (jobs.named(name).map(JobDefinition::threads).orElse(null) instanceof ScheduledJob older) {
+            older.giveWayTo(declared);
+        }
+        FrameworkJobs.Threads shared =
+                threads.computeIfAbsent(scheduler.qualifier(), first -> new FrameworkJobs.Threads());
+        ScheduledJob job = new ScheduledJob(declared, trigger, scheduler, shared, () -> jobs.scheduleOf(name));
+        JobDefinition.Timing timing =
+                new JobDefinition.Timing(() -> trigger.schedule(this::runVirtually), AS_IN_SPRING, false, limits -> {});
         jobs.add(new JobDefinition(name, origin, timing, job, guard, (run, pieces) -> task.run()), defaults);
         var _ = job.whenComplete((none, cancelled) -> jobs.remove(name));
         return job;
     }
 
-    /** Ends a spent job of the same name. Further instances of a prototype bean get a number after the name. */
-    private static String freeName(DeclaredTask declared, JobRegistry jobs) {
-        String name = declared.name();
-        if (declared.method() == null
-                && jobs.named(name).map(JobDefinition::threads).orElse(null) instanceof ScheduledJob older
-                && older.isSpent()) {
-            older.complete(name);
-        }
-        for (int number = 2; declared.method() != null && jobs.named(name).isPresent(); number++) {
-            name = declared.name() + "-" + number;
-        }
-        return name;
+    /** The work of a job is on Spring's threads, so that many jobs can be due without a platform thread each. */
+    private void runVirtually(Runnable task) {
+        Thread thread = Thread.ofVirtual().name("mandate-job").unstarted(task);
+        thread.setContextClassLoader(context.getClassLoader());
+        thread.start();
     }
 
     private static void warnIfTooOften(String name, SpringTrigger trigger) {
@@ -112,17 +122,6 @@ public final class ScheduledJobs implements ApplicationListener<ContextClosedEve
                         period,
                         Schedule.PERIOD_MIN.toMillis(),
                         "choose a longer period, or loop within the run"));
-    }
-
-    /** A run that a closing scheduler rejects waits until the election is left, so the next leader runs its slot. */
-    private void submit(SchedulerThreads threads, Runnable run) {
-        try {
-            threads.execute(run);
-        } catch (RejectedExecutionException rejected) {
-            if (!isClosing) {
-                throw rejected;
-            }
-        }
     }
 
     @Override

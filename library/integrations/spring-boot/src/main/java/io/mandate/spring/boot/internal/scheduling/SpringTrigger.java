@@ -4,6 +4,7 @@ import io.mandate.election.Run;
 import io.mandate.election.Schedule;
 import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.trigger.JobTrigger;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class SpringTrigger implements JobTrigger {
     private final @Nullable Duration period;
 
     private final AtomicInteger starts = new AtomicInteger();
+    private volatile @Nullable Executor threads;
 
     /** Whether a run of the schedule has begun in this process. */
     private final AtomicBoolean hasRun;
@@ -53,7 +56,7 @@ final class SpringTrigger implements JobTrigger {
         this.hasRun = hasRun;
     }
 
-    /** @param zone the zone of a cron expression that names none */
+    /** @param zone the zone of the scheduler's clock, which applies to a cron expression that names none */
     static SpringTrigger of(Trigger trigger, ZoneId zone) {
         if (trigger.getClass() == PeriodicTrigger.class && trigger instanceof PeriodicTrigger periodic) {
             return periodic(
@@ -72,7 +75,13 @@ final class SpringTrigger implements JobTrigger {
                     null,
                     new AtomicBoolean());
         }
-        return new SpringTrigger("by its trigger", trigger, false, null, new AtomicBoolean());
+        Clock clock = Clock.system(zone);
+        Trigger inZone = context -> {
+            SimpleTriggerContext same = new SimpleTriggerContext(clock);
+            same.update(context.lastScheduledExecution(), context.lastActualExecution(), context.lastCompletion());
+            return trigger.nextExecution(same);
+        };
+        return new SpringTrigger("by its trigger", inZone, false, null, new AtomicBoolean());
     }
 
     /** A period of more than ten years is the idiom for a task that runs once. */
@@ -116,9 +125,15 @@ final class SpringTrigger implements JobTrigger {
      * Returns the schedule for a start of the job. After a further start in this process, Spring would go on from its
      * last run.
      */
-    Schedule schedule() {
+    Schedule schedule(Executor threads) {
         starts.incrementAndGet();
+        this.threads = threads;
         return FrameworkJobs.schedule(this);
+    }
+
+    @Override
+    public Optional<Executor> threads() {
+        return Optional.ofNullable(threads);
     }
 
     @Override

@@ -1,0 +1,127 @@
+package io.mandate.spring.boot.internal.scan;
+
+import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Keeps a bean that has a proxy only because of Mandate's annotations behaving as it does without them.
+ *
+ * <p>The proxy is a second object of a subclass. It cannot forward a final method, which therefore runs on the proxy's
+ * own fields. Those get the bean's values. That is wrong for a field that changes later, so a public final method
+ * beside such a field fails the startup.
+ */
+public final class BeanProxies implements BeanPostProcessor {
+    private static final List<String> INJECTIONS = List.of(
+            Autowired.class.getName(),
+            Value.class.getName(),
+            "jakarta.annotation.Resource",
+            "jakarta.inject.Inject",
+            "jakarta.persistence.PersistenceContext");
+
+    private final ConfigurableListableBeanFactory beans;
+
+    BeanProxies(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (!(bean instanceof Advised advised && AopUtils.isCglibProxy(bean) && AdmissionAdvisor.areAllOf(advised))) {
+            return bean;
+        }
+        Object target = AopProxyUtils.getSingletonTarget(bean);
+        if (target == null) {
+            return bean;
+        } else if (target instanceof Opaque) {
+            // A refresh initialises the bean again.
+            return target;
+        }
+        Object proxy = isRefreshedInPlace(name, target) ? opaque(advised, target) : bean;
+        serveFinalMethods(ClassUtils.getUserClass(target), target, proxy);
+        return proxy;
+    }
+
+    /** Marks a proxy that does not show its target. */
+    public interface Opaque {}
+
+    /**
+     * Spring Cloud's refresh replaces the target of a proxy by an object that it builds from the class alone, so that
+     * the bean's state and the work of its {@code @Bean} method are lost. If it cannot see the target, it calls the
+     * setters and the lifecycle methods of the proxy instead, which forwards all but private ones.
+     */
+    private boolean isRefreshedInPlace(String name, Object target) {
+        return beans.containsBeanDefinition(name)
+                && beans.isSingleton(name)
+                && beans.findAnnotationOnBean(name, ConfigurationProperties.class, false) != null
+                && Stream.of(ReflectionUtils.getAllDeclaredMethods(target.getClass()))
+                        .filter(method -> (method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL)) != 0)
+                        .noneMatch(method -> method.isAnnotationPresent(PostConstruct.class)
+                                || method.isAnnotationPresent(PreDestroy.class));
+    }
+
+    private Object opaque(Advised advised, Object target) {
+        ProxyFactory factory = new ProxyFactory(target);
+        factory.setProxyTargetClass(true);
+        factory.setExposeProxy(advised.isExposeProxy());
+        factory.addAdvisors(advised.getAdvisors());
+        factory.addInterface(Opaque.class);
+        factory.setOpaque(true);
+        return factory.getProxy(beans.getBeanClassLoader());
+    }
+
+    private static void serveFinalMethods(Class<?> type, Object target, Object proxy) {
+        List<Method> finals = Stream.of(ReflectionUtils.getUniqueDeclaredMethods(
+                        type,
+                        method -> method.getDeclaringClass() != Object.class
+                                && (method.getModifiers() & (Modifier.FINAL | Modifier.STATIC | Modifier.PRIVATE))
+                                        == Modifier.FINAL))
+                .toList();
+        for (Method method : finals) {
+            ReflectionUtils.doWithFields(
+                    method.getDeclaringClass(),
+                    field -> {
+                        boolean isCopied = field.trySetAccessible();
+                        if (isCopied) {
+                            field.set(proxy, field.get(target));
+                        }
+                        if (Modifier.isPublic(method.getModifiers()) && !(isCopied && isConstant(field))) {
+                            throw refused(type, method, field);
+                        }
+                    },
+                    field -> !Modifier.isStatic(field.getModifiers()));
+        }
+    }
+
+    private static boolean isConstant(Field field) {
+        return Modifier.isFinal(field.getModifiers())
+                || INJECTIONS.stream().anyMatch(MergedAnnotations.from(field)::isPresent);
+    }
+
+    private static MandateConfigurationException refused(Class<?> type, Method method, Field field) {
+        return new MandateConfigurationException(
+                type.getName() + " needs a proxy for Mandate's annotations. Its final method "
+                        + ClassUtils.getQualifiedMethodName(method) + " would run on that proxy, which does not see the"
+                        + " changes of the field '" + field.getName() + "'.",
+                "Remove final from the method (in Kotlin, make it open), make the field final, or move the annotated"
+                        + " methods to a bean of their own.");
+    }
+}
