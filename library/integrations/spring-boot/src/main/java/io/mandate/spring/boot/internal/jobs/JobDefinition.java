@@ -27,7 +27,7 @@ public record JobDefinition(String name, String origin, Timing timing, JobThread
 
     /** The application's work for one run. */
     public interface Body {
-        /** @param pieces null unless the job commits in pieces */
+        /** Does the work. The pieces are null unless the job commits in pieces. */
         void run(Run run, @Nullable Pieces pieces) throws Exception;
     }
 

@@ -10,7 +10,11 @@ import java.util.function.Supplier;
 public sealed interface JobGuard {
     record None() implements JobGuard {}
 
-    /** @param lasts whether a run goes on after its term, until another instance has replaced it */
+    /**
+     * The session guard.
+     *
+     * @param lasts whether a run goes on after its term, until another instance has replaced it
+     */
     record Session(SessionGuard guard, boolean lasts) implements JobGuard {}
 
     /**

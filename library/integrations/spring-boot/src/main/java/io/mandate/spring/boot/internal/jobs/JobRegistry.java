@@ -42,7 +42,11 @@ public final class JobRegistry {
         this.election = election;
     }
 
-    /** @throws MandateConfigurationException if the job's name is taken, or it cannot start */
+    /**
+     * Adds a job, and starts it if the application has joined the election.
+     *
+     * @throws MandateConfigurationException if the job's name is taken, or it cannot start
+     */
     public synchronized void add(JobDefinition job, JobDefaults defaults) {
         if (jobs.containsKey(job.name())) {
             throw JobDefinition.refused(
