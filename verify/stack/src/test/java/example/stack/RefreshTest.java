@@ -113,7 +113,7 @@ class RefreshTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Billing.class, WithTransactions.class, WithPrivateCallback.class, InRefreshScope.class})
+    @ValueSource(classes = {Billing.class, WithTransactions.class, InRefreshScope.class})
     void aJobKeepsItsNameAndGetsTheNewSetting(Class<?> bean) {
         RUNS.clear();
         (bean == InRefreshScope.class ? application.withUserConfiguration(bean) : application.withBean("billing", bean))
@@ -128,6 +128,52 @@ class RefreshTest {
                     }
                     assertThat(RUNS).allMatch(run -> run.startsWith("billing.bill "));
                 });
+    }
+
+    @Test
+    void aCallbackThatTheProxyCannotForwardFailsTheStartup() {
+        application
+                .withBean("billing", WithPrivateCallback.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("private and final from its @PostConstruct"));
+    }
+
+    interface Bills {
+        void bill();
+    }
+
+    static class BehindInterface extends Billing implements Bills {}
+
+    @Test
+    void aBeanWithAnInterfaceIsRefreshedWhereProxiesPreferInterfaces() {
+        RUNS.clear();
+        application
+                .withPropertyValues("spring.aop.proxy-target-class=false")
+                .withBean("billing", BehindInterface.class)
+                .run(context -> {
+                    refresh(context, "billing.days=60");
+
+                    eventually("the job has the new setting", () -> RUNS.contains("billing.bill 60"));
+                });
+    }
+
+    @Test
+    void aJobThatIsAProxyOfItsInterfaceBeforeThePoolExistsStarts() {
+        RUNS.clear();
+        application
+                .withPropertyValues("spring.aop.proxy-target-class=false")
+                .withBean("billing", Plain.class)
+                .run(context -> eventually("the job runs", () -> RUNS.contains("plain")));
+    }
+
+    static class Plain implements Bills {
+        @Override
+        @Scheduled(fixedDelay = 100)
+        @LeaderOnly(guarded = true)
+        public void bill() {
+            RUNS.add("plain");
+        }
     }
 
     static class WithArgument extends Billing {

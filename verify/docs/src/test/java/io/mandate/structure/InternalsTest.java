@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Mandate's adapters and integrations use the public API, and of the internals only those below {@code shared}. */
+/** Mandate's adapters and integrations use the public API, and of the internals only {@code shared} and {@code run}. */
 class InternalsTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
     private static final Pattern INTERNAL =
-            Pattern.compile("io\\.mandate\\.(election|testkit)\\.internal\\b(?!\\.shared\\b)");
+            Pattern.compile("io\\.mandate\\.(election|testkit)\\.internal\\b(?!\\.(shared|run)\\b)");
     private static final Pattern INTERNAL_EXPORT =
-            Pattern.compile("exports\\s+[\\w.]+\\.internal(?!\\.shared\\b)[\\w.]*\\s*([^;]*);");
+            Pattern.compile("exports\\s+[\\w.]+\\.internal(?!\\.(shared|run)\\b)[\\w.]*\\s*([^;]*);");
 
     @Test
     void theLibraryExportsItsOtherInternalsToTheTestKitOnly() throws IOException {
@@ -27,7 +27,7 @@ class InternalsTest {
         assertThat(INTERNAL_EXPORT
                         .matcher(declaration)
                         .results()
-                        .map(export -> export.group(1).replaceAll("\\s+", " ")))
+                        .map(export -> export.group(2).replaceAll("\\s+", " ")))
                 .containsOnly("to io.mandate.testkit");
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,6 +91,35 @@ class BorrowedThreadTest {
         });
         Thread.startVirtualThread(waiting);
         return waiting;
+    }
+
+    @Test
+    void theSchedulersThreadWaitsForARunThatWorksInItsPlace() throws Exception {
+        hasOtherCandidate = true;
+        CompletableFuture<Thread> ofScheduler = new CompletableFuture<>();
+        FutureTask<Run> slow = start("rates", () -> {
+            ofScheduler.complete(Thread.currentThread());
+            hang.join();
+        });
+        Thread thread = ofScheduler.get();
+        nanos.addAndGet(Duration.ofMinutes(2).toNanos());
+        Future<Boolean> plain = onlyThread.submit(() -> done.add("plain"));
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        var _ = start("relay", () -> {
+            done.add("began");
+            mayEnd.join();
+            done.add("ended");
+        });
+        eventually("the second run passes", () -> done.contains("began"));
+
+        hang.complete(true);
+        slow.get();
+        eventually(
+                "the thread goes on or waits", () -> plain.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+        mayEnd.complete(true);
+        plain.get();
+
+        assertThat(done).containsExactly("decorated", "began", "ended", "plain");
     }
 
     @Test

@@ -478,6 +478,39 @@ class TriggeredJobTest {
     }
 
     @Test
+    void aTaskThatALaterLeaderTurnsOnAgainMakesUpForNothing() {
+        Election first = rolledOut();
+        LeaderSchedule turnedOn = schedule(first, new Trigger(10, true, 0));
+        fleet.runUntil(75);
+        fleet.soon(turnedOn.closeAsync());
+        Election next = fleet.join("next");
+        next.schedule(Schedule.fixedRate(Duration.ofDays(1))).name("other").start((term, slot) -> {});
+        fleet.runUntil(100);
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(135);
+        schedule(next, new Trigger(10, true, 0));
+        fleet.runUntil(145);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(70L, 140L);
+    }
+
+    @Test
+    void aTaskThatAFollowerTurnsOnAgainMakesUpForNothing() {
+        Election first = rolledOut();
+        LeaderSchedule turnedOn = schedule(first, new Trigger(10, true, 0));
+        Election next = fleet.join("next");
+        next.schedule(Schedule.fixedRate(Duration.ofDays(1))).name("other").start((term, slot) -> {});
+        fleet.runUntil(75);
+        fleet.soon(turnedOn.closeAsync());
+        fleet.runUntil(102);
+        schedule(next, new Trigger(10, true, 0));
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(115);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(70L, 110L);
+    }
+
+    @Test
     void aSuccessorDoesNotRepeatADate() {
         Own mailing = onceIn(10);
         Election first = deploy("first", mailing);

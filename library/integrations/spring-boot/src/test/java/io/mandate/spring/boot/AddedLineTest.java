@@ -162,6 +162,22 @@ class AddedLineTest extends ScheduledJobsFixture {
         assertThatThrownBy(() -> start("", Counting.class)).hasMessageContainingAll("Counting.runs", "'runs'");
     }
 
+    @SuppressWarnings({"deprecation", "removal"})
+    static class Dao extends org.springframework.jdbc.core.support.JdbcDaoSupport {
+        Dao(DataSource dataSource) {
+            setDataSource(dataSource);
+        }
+
+        @Scheduled(cron = "@daily")
+        @LeaderOnly(guarded = true)
+        void purge() {}
+    }
+
+    @Test
+    void theFinalGettersOfSpringsBaseClassesWork() {
+        assertThat(start("", Dao.class).getBean(Dao.class).getJdbcTemplate()).isNotNull();
+    }
+
     @Test
     void aSchedulerDropsCancelledTasks() {
         ThreadPoolTaskScheduler scheduler = start("", Tick.class).getBean(ThreadPoolTaskScheduler.class);

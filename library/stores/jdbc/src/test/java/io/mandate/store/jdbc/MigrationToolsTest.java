@@ -116,8 +116,24 @@ class MigrationToolsTest {
         assertThat(withCallback(url, vendor).migrate().migrationsExecuted).isZero();
         flyway(url).validate();
         released.migrate();
-        withCallback(url, vendor).migrate();
+        Flyway.configure()
+                .configuration(withCallback(url, vendor).getConfiguration())
+                .placeholderReplacement(false)
+                .load()
+                .migrate();
+        flyway(url).validate();
         assertKept(url);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mysql", "mariadb", "h2"})
+    void theApplicationsRepeatableMigrationsAndCallbacksFindTheTables(String vendor) throws Exception {
+        Files.writeString(migrations.resolve("V1__orders.sql"), "CREATE TABLE orders (id INT);");
+        Files.writeString(migrations.resolve("R__grants.sql"), "CREATE VIEW fences AS SELECT * FROM mandate_fence;");
+        Files.writeString(migrations.resolve("afterMigrate.sql"), "DELETE FROM mandate;");
+
+        assertThat(withCallback(database(vendor), vendor).migrate().migrationsExecuted)
+                .isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -126,7 +142,7 @@ class MigrationToolsTest {
         copy(SHIPPED, vendor);
         String callback;
         try (InputStream text =
-                getClass().getClassLoader().getResourceAsStream(CALLBACKS + vendor + "/afterMigrate__mandate.sql")) {
+                getClass().getClassLoader().getResourceAsStream(CALLBACKS + vendor + "/afterVersioned__mandate.sql")) {
             callback = new String(Objects.requireNonNull(text).readAllBytes(), StandardCharsets.UTF_8);
         }
         for (Path file : sorted(migrations)) {

@@ -23,12 +23,10 @@ import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.LogText;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,8 +43,6 @@ final class JobsDriver {
     /** The delay before trying to campaign again, if the candidate has refused because it campaigns for other work. */
     private static final long CAMPAIGN_AGAIN_NANOS = 1_000_000_000;
 
-    private static final int CLOSED_MAX = 1_000;
-
     private final ElectionDriver election;
     private final Candidate candidate;
     private final StoreLoop loop;
@@ -56,9 +52,6 @@ final class JobsDriver {
     private final JobRequests requests;
     private final Arrival arrival;
     private final Map<String, SlotPlanner> planners = new HashMap<>();
-
-    /** The latest jobs with a trigger that were closed in the present term. */
-    private final SequencedSet<String> closedInTerm = new LinkedHashSet<>();
 
     private final Map<String, ScheduledRun> lastRuns = new HashMap<>();
     private final Map<String, OpenSchedule> open = new LinkedHashMap<>();
@@ -112,7 +105,7 @@ final class JobsDriver {
                             arrival,
                             settings.policy(),
                             settings.keys().logFields(),
-                            closedInTerm.remove(schedule.name()) && !termIsOver()));
+                            !termIsOver()));
         }
         driver.on(new JobsEvent.Opened(settings.spec(), isReady));
         if (!isReady) {
@@ -296,7 +289,7 @@ final class JobsDriver {
         @Override
         protected void began(HeldTerm begun) {
             lastTerm = begun;
-            closedInTerm.clear();
+
             arrival.termBegan(begun.token());
             driver.on(new JobsEvent.TermBegan(new JobTerm(begun.candidate(), begun.token(), begun.origin())));
             if (everyTerm != null) {
@@ -439,9 +432,7 @@ final class JobsDriver {
         OpenSchedule schedule = schedule(job);
         open.remove(job);
         lastRuns.remove(job);
-        if (planners.remove(job) != null && closedInTerm.add(job) && closedInTerm.size() > CLOSED_MAX) {
-            closedInTerm.removeFirst();
-        }
+        planners.remove(job);
         schedule.stopped();
         if (candidate.campaign() instanceof Round round && !hasWork() && !machine.hasRun()) {
             // This was the last schedule, so its close completes only when the candidate has left the election.

@@ -37,6 +37,10 @@ public final class Arrival {
         this.joined = loop.now().wallTime();
     }
 
+    Instant joined() {
+        return joined;
+    }
+
     /** Notes that another candidate is ahead in the queue. */
     public void waits() {
         if (waitsSince == null) {

@@ -73,9 +73,10 @@ public final class BorrowedThread {
                 if (borrowed.complete(true)) {
                     rest.join().run();
                 } else {
-                    queue.schedulerGoesOn();
+                    awaitPassingRun();
                 }
             });
+            queue.submitted(place);
             awaitThread();
         } catch (RuntimeException rejected) {
             signals.goesOn();
@@ -90,9 +91,26 @@ public final class BorrowedThread {
                 InterruptibleRun.continuing(task::run, thrown -> ended.complete(Optional.ofNullable(thrown)));
         rest.complete(() -> {
             work.run();
+            if (queue.mayHaveBlocked(place)) {
+                awaitPassingRun();
+            }
             ended.join().ifPresent(BorrowedThread::rethrow);
         });
         return ended;
+    }
+
+    /**
+     * Keeps a thread of the scheduler, which is free again, for as long as a run works in its place. The framework's
+     * other tasks then wait for that run, and so does its shutdown.
+     */
+    private void awaitPassingRun() {
+        try {
+            while (queue.schedulerGoesOn()) {
+                Thread.sleep(POLL_MILLIS);
+            }
+        } catch (InterruptedException shutdown) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void awaitThread() throws InterruptedException, ExecutionException {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * the last run, as in the framework's own scheduler. This class adds what only an election knows:
  *
  * <ul>
- *   <li>A job that begins anew drops what was due before its start.
+ *   <li>A job that begins anew drops what was due before its start. So does one that this instance had turned off.
  *   <li>A slot that was due while this instance was alive runs, however late. Further slots that are older than the
  *       late tolerance when a term begins do not run.
  *   <li>A leader that follows another one runs each of the fixed times since then, until it is on time.
@@ -29,9 +29,10 @@ import java.util.stream.Stream;
  *       is long past, or if it has none left and names a later date.
  * </ul>
  *
+ * @param joined when this instance started its first job
  * @param started when the job was started on this instance
  * @param taken when the present term has first asked
- * @param beginsAnew whether the candidate has found no leader or has scheduled the job again, and the job has not run
+ * @param beginsAnew whether the candidate has found no other leader when it started the job, and the job has not run
  *     since
  * @param catchesUp whether the job's last run was not this instance's, and the job has not been on time since
  * @param hasRunHere whether this instance has begun a slot of the job
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
 record NextSlot(
         JobTrigger trigger,
         Duration lateTolerance,
+        Instant joined,
         Instant started,
         Instant taken,
         boolean beginsAnew,
@@ -61,7 +63,8 @@ record NextSlot(
         Instant floor;
         if (trigger.hasFixedTimes()) {
             boolean isOwed = !next.isBefore(started) && !hasRunInTerm(job);
-            floor = beginsAnew ? started : isOwed ? Instant.MIN : oldest;
+            boolean wasOff = next.isAfter(joined) && next.isBefore(started);
+            floor = beginsAnew || wasOff ? started : isOwed ? Instant.MIN : oldest;
         } else {
             floor = Instant.MIN;
             next = Times.later(next, oldest);

@@ -29,7 +29,7 @@ public final class SlotPlanner {
     private final JobPolicy policy;
     private final String fields;
     private final Instant started;
-    private final boolean isScheduledAgain;
+    private final boolean ledAtStart;
 
     private long token;
     private Instant taken = Instant.MIN;
@@ -40,12 +40,11 @@ public final class SlotPlanner {
 
     /**
      * @param fields names the job in the log
-     * @param isScheduledAgain whether the leader has closed a job of this name in its present term. The application has
-     *     then planned the job anew, and what the record expects is void
+     * @param ledAtStart whether the candidate led already when the job was started. No other leader has had the job
+     *     until then, so what the record expects is void
      */
-    public SlotPlanner(
-            ElectionDriver election, Arrival arrival, JobPolicy policy, String fields, boolean isScheduledAgain) {
-        this.isScheduledAgain = isScheduledAgain;
+    public SlotPlanner(ElectionDriver election, Arrival arrival, JobPolicy policy, String fields, boolean ledAtStart) {
+        this.ledAtStart = ledAtStart;
         this.election = election;
         this.arrival = arrival;
         this.policy = policy;
@@ -79,12 +78,19 @@ public final class SlotPlanner {
                 && job.runs()
                         .noneMatch(run -> !run.requested()
                                 && run.ended().orElse(run.began()).isAfter(started));
-        (mayBeginAnew && !isScheduledAgain ? arrival.wasAlone() : CompletableFuture.completedFuture(mayBeginAnew))
+        (mayBeginAnew && !ledAtStart ? arrival.wasAlone() : CompletableFuture.completedFuture(mayBeginAnew))
                 .thenApplyAsync(
                         anew -> {
                             catchesUp &= now().isBefore(taken.plus(policy.lateTolerance()));
                             return new NextSlot(
-                                    trigger, policy.lateTolerance(), started, taken, anew, catchesUp, hasRun);
+                                    trigger,
+                                    policy.lateTolerance(),
+                                    arrival.joined(),
+                                    started,
+                                    taken,
+                                    anew,
+                                    catchesUp,
+                                    hasRun);
                         },
                         loop::execute)
                 .thenApplyAsync(

@@ -37,6 +37,9 @@ public final class ThreadQueue {
         private long waitsSinceNanos;
 
         private long worksSinceNanos;
+        /** The runs with smaller numbers may have been submitted before this one, because threads race to submit. */
+        private long behind = Long.MAX_VALUE;
+
         private boolean passes;
 
         private Place(long number, Duration slowAfter, long nowNanos) {
@@ -67,6 +70,11 @@ public final class ThreadQueue {
         return place;
     }
 
+    /** Notes that the scheduler has accepted a run. */
+    synchronized void submitted(Place place) {
+        place.behind = submitted;
+    }
+
     /**
      * Decides what a waiting run does now. After {@link Step#PASS}, the caller has to {@link #confirm} or
      * {@link #postpone} that.
@@ -76,9 +84,9 @@ public final class ThreadQueue {
     synchronized Step next(Place place, boolean hasThread) {
         long now = nanos.getAsLong();
         List<Place> ahead = working.stream()
-                .filter(other -> other.passes || (!hasThread && other.number < place.number))
+                .filter(other -> other.passes || (!hasThread && other.number < place.behind))
                 .toList();
-        if (ahead.stream().anyMatch(other -> now - other.worksSinceNanos < other.slowAfterNanos)) {
+        if (ahead.stream().anyMatch(other -> !isSlow(other))) {
             return Step.WAIT;
         }
         boolean isBlocked = isStalled
@@ -113,9 +121,22 @@ public final class ThreadQueue {
         notBeforeNanos = nanos.getAsLong() + POSTPONED.toNanos();
     }
 
-    /** Notes that the scheduler has reached the submission of a run that has passed or left. */
-    synchronized void schedulerGoesOn() {
+    /** Whether a run has held a thread of the scheduler for so long that others may have passed it. */
+    synchronized boolean mayHaveBlocked(Place place) {
+        return !place.passes && isSlow(place);
+    }
+
+    private boolean isSlow(Place place) {
+        return nanos.getAsLong() - place.worksSinceNanos >= place.slowAfterNanos;
+    }
+
+    /**
+     * Notes that a blocked thread of the scheduler is free again. Returns whether a healthy run still works in its
+     * place.
+     */
+    synchronized boolean schedulerGoesOn() {
         isStalled = false;
+        return working.stream().anyMatch(other -> other.passes && !isSlow(other));
     }
 
     synchronized void leave(Place place) {
@@ -126,6 +147,6 @@ public final class ThreadQueue {
     }
 
     private void moved(Place ahead, long now) {
-        waiting.stream().filter(other -> other.number > ahead.number).forEach(other -> other.waitsSinceNanos = now);
+        waiting.stream().filter(other -> ahead.number < other.behind).forEach(other -> other.waitsSinceNanos = now);
     }
 }

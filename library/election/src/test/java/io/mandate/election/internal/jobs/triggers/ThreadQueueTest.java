@@ -18,8 +18,14 @@ class ThreadQueueTest {
         nanos += time.toNanos();
     }
 
-    private Place working(Duration slowAfter) {
+    private Place submit(Duration slowAfter) {
         Place place = queue.add(slowAfter);
+        queue.submitted(place);
+        return place;
+    }
+
+    private Place working(Duration slowAfter) {
+        Place place = submit(slowAfter);
         assertThat(queue.next(place, true)).isEqualTo(Step.WORK);
         return place;
     }
@@ -27,7 +33,7 @@ class ThreadQueueTest {
     @Test
     void aRunPassesAnotherOneOnlyOnceThatIsSlow() {
         working(HOUR);
-        Place waiting = queue.add(MINUTE);
+        Place waiting = submit(MINUTE);
 
         pass(HOUR.minusSeconds(1));
         assertThat(queue.next(waiting, false)).isEqualTo(Step.WAIT);
@@ -38,7 +44,7 @@ class ThreadQueueTest {
     @Test
     void anyOtherTaskHasFiveMinutesFromTheEndOfTheLastRun() {
         Place earlier = working(HOUR);
-        Place waiting = queue.add(MINUTE);
+        Place waiting = submit(MINUTE);
         pass(Duration.ofMinutes(30));
         queue.leave(earlier);
 
@@ -50,7 +56,7 @@ class ThreadQueueTest {
 
     @Test
     void runsThatOvertakeOnAnotherThreadNeitherBlockNorExcuseTheWait() {
-        Place waiting = queue.add(MINUTE);
+        Place waiting = submit(MINUTE);
         pass(Duration.ofMinutes(4));
         queue.leave(working(HOUR));
         working(HOUR);
@@ -60,10 +66,20 @@ class ThreadQueueTest {
     }
 
     @Test
+    void aRunThatHasWonTheRaceToTheSchedulerIsAhead() {
+        Place loser = queue.add(MINUTE);
+        working(HOUR);
+        queue.submitted(loser);
+        pass(Duration.ofMinutes(30));
+
+        assertThat(queue.next(loser, false)).isEqualTo(Step.WAIT);
+    }
+
+    @Test
     void runsPassOneAtATimeUntilTheSchedulerGoesOn() {
-        Place first = queue.add(HOUR);
+        Place first = submit(HOUR);
         pass(ThreadQueue.OTHER_TASK_SLOW);
-        Place second = queue.add(HOUR);
+        Place second = submit(HOUR);
         assertThat(queue.next(first, false)).isEqualTo(Step.PASS);
         assertThat(queue.confirm()).isTrue();
 
@@ -72,8 +88,8 @@ class ThreadQueueTest {
         assertThat(queue.next(second, false)).isEqualTo(Step.PASS);
         assertThat(queue.confirm()).isFalse();
 
-        queue.schedulerGoesOn();
-        Place third = queue.add(HOUR);
+        assertThat(queue.schedulerGoesOn()).isTrue();
+        Place third = submit(HOUR);
         assertThat(queue.next(third, true))
                 .as("the scheduler's thread waits for the run that has passed")
                 .isEqualTo(Step.WAIT);
@@ -85,7 +101,7 @@ class ThreadQueueTest {
     @Test
     void aRunThatMayNotPassAsksAgainAfterAPause() {
         working(MINUTE);
-        Place waiting = queue.add(MINUTE);
+        Place waiting = submit(MINUTE);
         pass(MINUTE);
         assertThat(queue.next(waiting, false)).isEqualTo(Step.PASS);
 

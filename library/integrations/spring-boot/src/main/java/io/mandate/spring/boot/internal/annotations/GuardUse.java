@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.ListableBeanFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -43,13 +44,23 @@ public enum GuardUse {
         return ofDeclaredTypes(beans).or(mayHideJobs(beans) ? UNKNOWN : NONE);
     }
 
-    private static GuardUse ofDeclaredTypes(ListableBeanFactory beans) {
+    private static GuardUse ofDeclaredTypes(ConfigurableListableBeanFactory beans) {
         return Stream.of(beans.getBeanNamesForType(Object.class, true, false))
-                .flatMap(name -> Stream.ofNullable(beans.getType(name, false)))
+                .flatMap(name -> Stream.ofNullable(typeOf(beans, name)))
                 .map(ClassUtils::getUserClass)
                 .filter(type -> !OF_SPRING.matcher(type.getName()).lookingAt())
                 .map(GuardUse::of)
                 .reduce(NONE, GuardUse::or);
+    }
+
+    /** A bean that exists already may be a proxy of its interfaces, whose definition has the class behind it. */
+    private static @Nullable Class<?> typeOf(ConfigurableListableBeanFactory beans, String name) {
+        return beans.containsBeanDefinition(name)
+                        && beans.getMergedBeanDefinition(name)
+                                        .getAttribute(AutoProxyUtils.ORIGINAL_TARGET_CLASS_ATTRIBUTE)
+                                instanceof Class<?> target
+                ? target
+                : beans.getType(name, false);
     }
 
     /**

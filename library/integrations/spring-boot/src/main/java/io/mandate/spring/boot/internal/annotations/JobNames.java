@@ -3,7 +3,10 @@ package io.mandate.spring.boot.internal.annotations;
 import io.mandate.spring.boot.MandateConfigurationException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -64,9 +67,16 @@ public final class JobNames {
             return name;
         }
         // Spring Cloud's refresh builds a new object for a bean of properties, under the name of its class.
-        String[] refreshed = beans.getBeanNamesForType(type, false, false);
-        if (refreshed.length == 1 && beans.findAnnotationOnBean(refreshed[0], ConfigurationProperties.class) != null) {
-            return refreshed[0];
+        List<String> refreshed = Stream.of(beans.getBeanNamesForAnnotation(ConfigurationProperties.class))
+                .filter(each -> AutoProxyUtils.determineTargetClass(beans, each) == type)
+                .toList();
+        if (refreshed.size() == 1) {
+            return refreshed.getFirst();
+        } else if (!refreshed.isEmpty()) {
+            throw new MandateConfigurationException(
+                    "A refresh has built a new " + type.getName()
+                            + " from its class alone, without the properties of any of the beans " + refreshed + ".",
+                    "Move their @ConfigurationProperties to beans of their own.");
         }
         throw hasSeveralObjects("An object of " + type.getName() + " was created without a bean's name", job);
     }

@@ -26,8 +26,8 @@ import org.springframework.util.ReflectionUtils;
  * Keeps a bean that has a proxy only because of Mandate's annotations behaving as it does without them.
  *
  * <p>The proxy is a second object of a subclass. It cannot forward a final method, which therefore runs on the proxy's
- * own fields. Those get the bean's values. That is wrong for a field that changes later, so a public final method
- * beside such a field fails the startup.
+ * own fields. Those get the bean's values. That is wrong for a field that changes later, so a final method beside such
+ * a field fails the startup.
  */
 public final class BeanProxies implements BeanPostProcessor {
     private static final List<String> INJECTIONS = List.of(
@@ -37,6 +37,9 @@ public final class BeanProxies implements BeanPostProcessor {
             "jakarta.inject.Inject",
             "jakarta.persistence.PersistenceContext");
 
+    /** The bean of Spring Cloud that binds properties again. */
+    private static final String REBINDER = "configurationPropertiesRebinder";
+
     private final ConfigurableListableBeanFactory beans;
 
     BeanProxies(ConfigurableListableBeanFactory beans) {
@@ -45,7 +48,7 @@ public final class BeanProxies implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (!(bean instanceof Advised advised && AopUtils.isCglibProxy(bean) && AdmissionAdvisor.areAllOf(advised))) {
+        if (!(bean instanceof Advised advised && AdmissionAdvisor.areAllOf(advised))) {
             return bean;
         }
         Object target = AopProxyUtils.getSingletonTarget(bean);
@@ -55,30 +58,43 @@ public final class BeanProxies implements BeanPostProcessor {
             // A refresh initialises the bean again.
             return target;
         }
-        Object proxy = isRefreshedInPlace(name, target) ? opaque(advised, target) : bean;
-        serveFinalMethods(ClassUtils.getUserClass(target), target, proxy);
+        Object proxy = isRefreshed(name) ? opaque(name, advised, target) : bean;
+        if (AopUtils.isCglibProxy(proxy)) {
+            serveFinalMethods(ClassUtils.getUserClass(target), target, proxy);
+        }
         return proxy;
     }
 
     /** Marks a proxy that does not show its target. */
     public interface Opaque {}
 
+    private boolean isRefreshed(String name) {
+        return beans.containsBean(REBINDER)
+                && beans.containsBeanDefinition(name)
+                && beans.isSingleton(name)
+                && beans.findAnnotationOnBean(name, ConfigurationProperties.class, false) != null;
+    }
+
+    private static boolean isUnforwardedCallback(Method method) {
+        return (method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL)) != 0
+                && (method.isAnnotationPresent(PostConstruct.class) || method.isAnnotationPresent(PreDestroy.class));
+    }
+
     /**
      * Spring Cloud's refresh replaces the target of a proxy by an object that it builds from the class alone, so that
      * the bean's state and the work of its {@code @Bean} method are lost. If it cannot see the target, it calls the
-     * setters and the lifecycle methods of the proxy instead, which forwards all but private ones.
+     * setters and the lifecycle methods of the proxy instead, which has to forward them.
      */
-    private boolean isRefreshedInPlace(String name, Object target) {
-        return beans.containsBeanDefinition(name)
-                && beans.isSingleton(name)
-                && beans.findAnnotationOnBean(name, ConfigurationProperties.class, false) != null
-                && Stream.of(ReflectionUtils.getAllDeclaredMethods(target.getClass()))
-                        .filter(method -> (method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL)) != 0)
-                        .noneMatch(method -> method.isAnnotationPresent(PostConstruct.class)
-                                || method.isAnnotationPresent(PreDestroy.class));
-    }
-
-    private Object opaque(Advised advised, Object target) {
+    private Object opaque(String name, Advised advised, Object target) {
+        if (Modifier.isFinal(target.getClass().getModifiers())
+                || Stream.of(ReflectionUtils.getAllDeclaredMethods(target.getClass()))
+                        .anyMatch(BeanProxies::isUnforwardedCallback)) {
+            throw new MandateConfigurationException(
+                    "Bean '" + name
+                            + "' needs a proxy for Mandate's annotations, and a refresh by Spring Cloud could not pass it.",
+                    "Remove final from " + target.getClass().getName()
+                            + ", and private and final from its @PostConstruct and @PreDestroy methods. Or move its @ConfigurationProperties to a bean of their own.");
+        }
         ProxyFactory factory = new ProxyFactory(target);
         factory.setProxyTargetClass(true);
         factory.setExposeProxy(advised.isExposeProxy());
@@ -103,12 +119,18 @@ public final class BeanProxies implements BeanPostProcessor {
                         if (isCopied) {
                             field.set(proxy, field.get(target));
                         }
-                        if (Modifier.isPublic(method.getModifiers()) && !(isCopied && isConstant(field))) {
+                        if (isOffered(method) && !(isCopied && isConstant(field))) {
                             throw refused(type, method, field);
                         }
                     },
                     field -> !Modifier.isStatic(field.getModifiers()));
         }
+    }
+
+    /** Whether other classes call a method. Spring's own base classes have final getters of what is set at startup. */
+    private static boolean isOffered(Method method) {
+        return !Modifier.isProtected(method.getModifiers())
+                && !method.getDeclaringClass().getName().startsWith("org.springframework.");
     }
 
     private static boolean isConstant(Field field) {

@@ -1,4 +1,4 @@
--- Flyway runs this at the end of each "migrate" without recording it, so a release without Mandate starts.
+-- Flyway runs this after the versioned migrations without recording it, so a release without Mandate starts.
 -- It needs no right to create tables once they exist, and the lock orders instances that start together.
 DO $$
 BEGIN

@@ -1,4 +1,4 @@
--- Flyway runs this at the end of each "migrate" without recording it, so a release without Mandate starts.
+-- Flyway runs this after the versioned migrations without recording it, so a release without Mandate starts.
 CREATE TABLE IF NOT EXISTS mandate (name VARCHAR(32) NOT NULL PRIMARY KEY, version VARCHAR(100) NOT NULL,
   content VARBINARY(250000) NOT NULL, summary VARCHAR(200));
 CREATE TABLE IF NOT EXISTS mandate_fence (resource VARCHAR(200) NOT NULL PRIMARY KEY,

@@ -1,4 +1,4 @@
--- Flyway runs this at the end of each "migrate" without recording it, so a release without Mandate starts.
+-- Flyway runs this after the versioned migrations without recording it, so a release without Mandate starts.
 -- It needs no right to create tables once they exist, and causes no warning then.
 SET @mandate_ddl = IF(EXISTS(SELECT 1 FROM information_schema.tables
   WHERE table_schema = DATABASE() AND table_name = 'mandate'), 'DO 0',
