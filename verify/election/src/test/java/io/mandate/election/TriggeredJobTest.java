@@ -500,14 +500,34 @@ class TriggeredJobTest {
         LeaderSchedule turnedOn = schedule(first, new Trigger(10, true, 0));
         Election next = fleet.join("next");
         next.schedule(Schedule.fixedRate(Duration.ofDays(1))).name("other").start((term, slot) -> {});
+        LeaderSchedule ofNext = schedule(next, new Trigger(10, true, 0));
         fleet.runUntil(75);
         fleet.soon(turnedOn.closeAsync());
+        fleet.soon(ofNext.closeAsync());
         fleet.runUntil(102);
         schedule(next, new Trigger(10, true, 0));
         fleet.soon(first.closeAsync());
         fleet.runUntil(115);
 
         assertThat(fleet.slotsOf("job")).containsExactly(70L, 110L);
+    }
+
+    @Test
+    void aFollowerThatSchedulesATaskAgainStillOwesTheSlotOfBefore() {
+        Election first = rolledOut();
+        LeaderSchedule ofFirst = schedule(first, new Trigger(10, true, 0));
+        Election next = fleet.join("next");
+        next.schedule(Schedule.fixedRate(Duration.ofDays(1))).name("other").start((term, slot) -> {});
+        LeaderSchedule refreshed = schedule(next, new Trigger(10, true, 0));
+        fleet.runUntil(75);
+        fleet.soon(ofFirst.closeAsync());
+        fleet.runUntil(81);
+        fleet.soon(refreshed.closeAsync());
+        schedule(next, new Trigger(10, true, 0));
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(95);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(70L, 80L, 90L);
     }
 
     @Test

@@ -162,6 +162,19 @@ class AddedLineTest extends ScheduledJobsFixture {
         assertThatThrownBy(() -> start("", Counting.class)).hasMessageContainingAll("Counting.runs", "'runs'");
     }
 
+    static class InCycle extends Constant {
+        @Autowired
+        InCycle self;
+    }
+
+    @Test
+    void aFinalMethodSeesTheFieldsOfABeanInACycle() {
+        assertThat(start("spring.main.allow-circular-references=true", InCycle.class)
+                        .getBean(InCycle.class)
+                        .describe())
+                .isEqualTo("[east, west] for 30");
+    }
+
     @SuppressWarnings({"deprecation", "removal"})
     static class Dao extends org.springframework.jdbc.core.support.JdbcDaoSupport {
         Dao(DataSource dataSource) {

@@ -103,6 +103,7 @@ final class JobsDriver {
                     new SlotPlanner(
                             election,
                             arrival,
+                            schedule.name(),
                             settings.policy(),
                             settings.keys().logFields(),
                             !termIsOver()));
@@ -289,7 +290,6 @@ final class JobsDriver {
         @Override
         protected void began(HeldTerm begun) {
             lastTerm = begun;
-
             arrival.termBegan(begun.token());
             driver.on(new JobsEvent.TermBegan(new JobTerm(begun.candidate(), begun.token(), begun.origin())));
             if (everyTerm != null) {
@@ -432,7 +432,9 @@ final class JobsDriver {
         OpenSchedule schedule = schedule(job);
         open.remove(job);
         lastRuns.remove(job);
-        planners.remove(job);
+        if (planners.remove(job) != null) {
+            arrival.closed(job);
+        }
         schedule.stopped();
         if (candidate.campaign() instanceof Round round && !hasWork() && !machine.hasRun()) {
             // This was the last schedule, so its close completes only when the candidate has left the election.

@@ -7,7 +7,10 @@ import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +26,12 @@ public final class Arrival {
     /** How long a leader that has left in order may take to record the end of its term. */
     private static final long RECORDING_NANOS = 500_000_000;
 
+    private static final int CLOSED_MAX = 1_000;
+
     private final ElectionDriver election;
     private final Scheduler loop;
     private final Instant joined;
+    private final SequencedMap<String, Instant> closed = new LinkedHashMap<>();
     private @Nullable Moment waitsSince;
     private @Nullable Duration waited;
     private long firstToken;
@@ -37,8 +43,17 @@ public final class Arrival {
         this.joined = loop.now().wallTime();
     }
 
-    Instant joined() {
-        return joined;
+    /** Notes that the application has closed a job. */
+    public void closed(String job) {
+        closed.putLast(job, loop.now().wallTime());
+        if (closed.size() > CLOSED_MAX) {
+            closed.pollFirstEntry();
+        }
+    }
+
+    /** Returns since when a job that starts now was turned off here; {@link Instant#MAX} if it was not. */
+    Instant offSince(String job) {
+        return Objects.requireNonNullElse(closed.remove(job), Instant.MAX);
     }
 
     /** Notes that another candidate is ahead in the queue. */

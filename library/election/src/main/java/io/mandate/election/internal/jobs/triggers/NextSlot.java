@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * the last run, as in the framework's own scheduler. This class adds what only an election knows:
  *
  * <ul>
- *   <li>A job that begins anew drops what was due before its start. So does one that this instance had turned off.
+ *   <li>A job that begins anew drops what was due before its start. So does one whose next slot fell into its time off.
  *   <li>A slot that was due while this instance was alive runs, however late. Further slots that are older than the
  *       late tolerance when a term begins do not run.
  *   <li>A leader that follows another one runs each of the fixed times since then, until it is on time.
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *       is long past, or if it has none left and names a later date.
  * </ul>
  *
- * @param joined when this instance started its first job
+ * @param offSince when this instance closed the job before it started it again; {@link Instant#MAX} if it never did
  * @param started when the job was started on this instance
  * @param taken when the present term has first asked
  * @param beginsAnew whether the candidate has found no other leader when it started the job, and the job has not run
@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 record NextSlot(
         JobTrigger trigger,
         Duration lateTolerance,
-        Instant joined,
+        Instant offSince,
         Instant started,
         Instant taken,
         boolean beginsAnew,
@@ -63,7 +63,7 @@ record NextSlot(
         Instant floor;
         if (trigger.hasFixedTimes()) {
             boolean isOwed = !next.isBefore(started) && !hasRunInTerm(job);
-            boolean wasOff = next.isAfter(joined) && next.isBefore(started);
+            boolean wasOff = next.isAfter(offSince) && next.isBefore(started);
             floor = beginsAnew || wasOff ? started : isOwed ? Instant.MIN : oldest;
         } else {
             floor = Instant.MIN;

@@ -28,6 +28,7 @@ public final class SlotPlanner {
     private final Arrival arrival;
     private final JobPolicy policy;
     private final String fields;
+    private final Instant offSince;
     private final Instant started;
     private final boolean ledAtStart;
 
@@ -43,12 +44,14 @@ public final class SlotPlanner {
      * @param ledAtStart whether the candidate led already when the job was started. No other leader has had the job
      *     until then, so what the record expects is void
      */
-    public SlotPlanner(ElectionDriver election, Arrival arrival, JobPolicy policy, String fields, boolean ledAtStart) {
+    public SlotPlanner(
+            ElectionDriver election, Arrival arrival, String job, JobPolicy policy, String fields, boolean ledAtStart) {
         this.ledAtStart = ledAtStart;
         this.election = election;
         this.arrival = arrival;
         this.policy = policy;
         this.fields = fields;
+        this.offSince = arrival.offSince(job);
         this.started = now();
     }
 
@@ -83,14 +86,7 @@ public final class SlotPlanner {
                         anew -> {
                             catchesUp &= now().isBefore(taken.plus(policy.lateTolerance()));
                             return new NextSlot(
-                                    trigger,
-                                    policy.lateTolerance(),
-                                    arrival.joined(),
-                                    started,
-                                    taken,
-                                    anew,
-                                    catchesUp,
-                                    hasRun);
+                                    trigger, policy.lateTolerance(), offSince, started, taken, anew, catchesUp, hasRun);
                         },
                         loop::execute)
                 .thenApplyAsync(

@@ -13,7 +13,8 @@ import java.util.function.LongSupplier;
  * <p>A scheduler serves its tasks in order, so only a run that was submitted earlier can have the thread for which
  * another one waits. A run passes if none of those is healthy, and one of them is slow, or no earlier run has moved for
  * {@link #OTHER_TASK_SLOW}. The thread then has a task that is no run. Runs pass one at a time, and one that gets the
- * scheduler's thread meanwhile waits for them, as it would if they had that thread.
+ * blocked thread meanwhile waits for them, as it would if they had that thread. A run that gets a thread at once has
+ * nothing to do with them.
  */
 public final class ThreadQueue {
     /** When a task counts as slow if nothing is known of how long it takes. */
@@ -40,6 +41,7 @@ public final class ThreadQueue {
         /** The runs with smaller numbers may have been submitted before this one, because threads race to submit. */
         private long behind = Long.MAX_VALUE;
 
+        private boolean hasWaited;
         private boolean passes;
 
         private Place(long number, Duration slowAfter, long nowNanos) {
@@ -83,8 +85,9 @@ public final class ThreadQueue {
      */
     synchronized Step next(Place place, boolean hasThread) {
         long now = nanos.getAsLong();
+        place.hasWaited |= !hasThread;
         List<Place> ahead = working.stream()
-                .filter(other -> other.passes || (!hasThread && other.number < place.behind))
+                .filter(other -> other.passes ? place.hasWaited : !hasThread && other.number < place.behind)
                 .toList();
         if (ahead.stream().anyMatch(other -> !isSlow(other))) {
             return Step.WAIT;

@@ -90,12 +90,23 @@ class ThreadQueueTest {
 
         assertThat(queue.schedulerGoesOn()).isTrue();
         Place third = submit(HOUR);
+        assertThat(queue.next(third, false)).isEqualTo(Step.WAIT);
         assertThat(queue.next(third, true))
                 .as("the scheduler's thread waits for the run that has passed")
                 .isEqualTo(Step.WAIT);
         queue.leave(second);
         assertThat(queue.next(third, false)).isEqualTo(Step.WAIT);
         assertThat(queue.next(third, true)).isEqualTo(Step.WORK);
+    }
+
+    @Test
+    void aRunWithAThreadOfItsOwnDoesNotWaitForOneThatHasPassed() {
+        working(MINUTE);
+        Place blocked = submit(HOUR);
+        pass(MINUTE);
+        assertThat(queue.next(blocked, false)).isEqualTo(Step.PASS);
+
+        assertThat(queue.next(submit(MINUTE), true)).isEqualTo(Step.WORK);
     }
 
     @Test

@@ -8,15 +8,17 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
@@ -29,7 +31,7 @@ import org.springframework.util.ReflectionUtils;
  * own fields. Those get the bean's values. That is wrong for a field that changes later, so a final method beside such
  * a field fails the startup.
  */
-public final class BeanProxies implements BeanPostProcessor {
+public final class BeanProxies implements SmartInstantiationAwareBeanPostProcessor {
     private static final List<String> INJECTIONS = List.of(
             Autowired.class.getName(),
             Value.class.getName(),
@@ -42,27 +44,51 @@ public final class BeanProxies implements BeanPostProcessor {
 
     private final ConfigurableListableBeanFactory beans;
 
+    /** The proxies that were made for a circular reference, before their beans were initialised. */
+    private final Map<String, Object> early = new ConcurrentHashMap<>();
+
     BeanProxies(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
     }
 
     @Override
-    public Object postProcessAfterInitialization(Object bean, String name) {
-        if (!(bean instanceof Advised advised && AdmissionAdvisor.areAllOf(advised))) {
+    public Object getEarlyBeanReference(Object bean, String name) {
+        Object target = targetOfOurs(bean);
+        if (target == null) {
             return bean;
         }
-        Object target = AopProxyUtils.getSingletonTarget(bean);
+        Object proxy = proxyOf(name, bean, target);
+        early.put(name, proxy);
+        return proxy;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        Object ofCycle = early.remove(name);
+        if (ofCycle != null) {
+            serveFinalMethods(bean, ofCycle);
+            return bean;
+        }
+        Object target = targetOfOurs(bean);
         if (target == null) {
             return bean;
         } else if (target instanceof Opaque) {
             // A refresh initialises the bean again.
             return target;
         }
-        Object proxy = isRefreshed(name) ? opaque(name, advised, target) : bean;
-        if (AopUtils.isCglibProxy(proxy)) {
-            serveFinalMethods(ClassUtils.getUserClass(target), target, proxy);
-        }
+        Object proxy = proxyOf(name, bean, target);
+        serveFinalMethods(target, proxy);
         return proxy;
+    }
+
+    private static @Nullable Object targetOfOurs(Object bean) {
+        return bean instanceof Advised advised && AdmissionAdvisor.areAllOf(advised)
+                ? AopProxyUtils.getSingletonTarget(bean)
+                : null;
+    }
+
+    private Object proxyOf(String name, Object springs, Object target) {
+        return isRefreshed(name) ? opaque(name, (Advised) springs, target) : springs;
     }
 
     /** Marks a proxy that does not show its target. */
@@ -104,7 +130,11 @@ public final class BeanProxies implements BeanPostProcessor {
         return factory.getProxy(beans.getBeanClassLoader());
     }
 
-    private static void serveFinalMethods(Class<?> type, Object target, Object proxy) {
+    private static void serveFinalMethods(Object target, Object proxy) {
+        Class<?> type = ClassUtils.getUserClass(target);
+        if (!type.isInstance(proxy)) {
+            return;
+        }
         List<Method> finals = Stream.of(ReflectionUtils.getUniqueDeclaredMethods(
                         type,
                         method -> method.getDeclaringClass() != Object.class
