@@ -120,8 +120,7 @@ class AddedLineTest extends ScheduledJobsFixture {
     abstract static class Importer {
         private final List<String> sources = new ArrayList<>(List.of("east", "west"));
 
-        @Value("${retention:30}")
-        private int days;
+        private final int days = Integer.getInteger("retention", 30);
 
         public final String describe() {
             return sources + " for " + days;
@@ -173,6 +172,25 @@ class AddedLineTest extends ScheduledJobsFixture {
                         .getBean(InCycle.class)
                         .describe())
                 .isEqualTo("[east, west] for 30");
+    }
+
+    static class Buffer extends Constant {
+        public final synchronized void add() {}
+    }
+
+    static class Injected extends Tick {
+        @Value("${retention:30}")
+        int days;
+
+        public final int days() {
+            return days;
+        }
+    }
+
+    @Test
+    void aFinalMethodThatLocksOrSeesAnInjectedFieldIsRefused() {
+        assertThatThrownBy(() -> start("", Buffer.class)).hasMessageContainingAll("Buffer.add", "monitor");
+        assertThatThrownBy(() -> start("", Injected.class)).hasMessageContainingAll("Injected.days", "'days'");
     }
 
     @SuppressWarnings({"deprecation", "removal"})

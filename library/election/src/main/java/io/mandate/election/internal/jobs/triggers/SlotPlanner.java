@@ -32,6 +32,9 @@ public final class SlotPlanner {
     private final Instant started;
     private final boolean ledAtStart;
 
+    /** Whether the framework has closed the job here, and has started it again. */
+    private final boolean goesOn;
+
     private long token;
     private Instant taken = Instant.MIN;
     private boolean catchesUp;
@@ -51,7 +54,10 @@ public final class SlotPlanner {
         this.arrival = arrival;
         this.policy = policy;
         this.fields = fields;
-        this.offSince = arrival.offSince(job);
+        Instant closed = arrival.offSince(job);
+        this.goesOn =
+                !closed.equals(Instant.MAX) && !policy.trigger().orElseThrow().isOffWhileClosed();
+        this.offSince = goesOn ? Instant.MAX : closed;
         this.started = now();
     }
 
@@ -76,6 +82,7 @@ public final class SlotPlanner {
         JobTrigger trigger = policy.trigger().orElseThrow();
         boolean mayBeginAnew = isFirstTerm
                 && !hasRun
+                && !goesOn
                 && trigger.restarts()
                 // A run since this start shows that the former leader was alive.
                 && job.runs()

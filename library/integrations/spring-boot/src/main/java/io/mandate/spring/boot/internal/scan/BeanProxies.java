@@ -4,10 +4,8 @@ import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -15,12 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -32,12 +27,6 @@ import org.springframework.util.ReflectionUtils;
  * a field fails the startup.
  */
 public final class BeanProxies implements SmartInstantiationAwareBeanPostProcessor {
-    private static final List<String> INJECTIONS = List.of(
-            Autowired.class.getName(),
-            Value.class.getName(),
-            "jakarta.annotation.Resource",
-            "jakarta.inject.Inject",
-            "jakarta.persistence.PersistenceContext");
 
     /** The bean of Spring Cloud that binds properties again. */
     private static final String REBINDER = "configurationPropertiesRebinder";
@@ -135,45 +124,38 @@ public final class BeanProxies implements SmartInstantiationAwareBeanPostProcess
         if (!type.isInstance(proxy)) {
             return;
         }
-        List<Method> finals = Stream.of(ReflectionUtils.getUniqueDeclaredMethods(
-                        type,
-                        method -> method.getDeclaringClass() != Object.class
-                                && (method.getModifiers() & (Modifier.FINAL | Modifier.STATIC | Modifier.PRIVATE))
-                                        == Modifier.FINAL))
-                .toList();
-        for (Method method : finals) {
+        for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, BeanProxies::isCalledOnProxy)) {
+            if (Modifier.isSynchronized(method.getModifiers())) {
+                throw refused(type, method, "has another monitor than the bean");
+            }
             ReflectionUtils.doWithFields(
                     method.getDeclaringClass(),
                     field -> {
-                        boolean isCopied = field.trySetAccessible();
-                        if (isCopied) {
-                            field.set(proxy, field.get(target));
-                        }
-                        if (isOffered(method) && !(isCopied && isConstant(field))) {
-                            throw refused(type, method, field);
-                        }
+                        throw refused(type, method, "does not see the changes of the field '" + field.getName() + "'");
                     },
-                    field -> !Modifier.isStatic(field.getModifiers()));
+                    field -> !Modifier.isStatic(field.getModifiers())
+                            && !(Modifier.isFinal(field.getModifiers()) && field.trySetAccessible()));
         }
+        ReflectionUtils.doWithFields(
+                type,
+                field -> field.set(proxy, field.get(target)),
+                field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
     }
 
-    /** Whether other classes call a method. Spring's own base classes have final getters of what is set at startup. */
-    private static boolean isOffered(Method method) {
-        return !Modifier.isProtected(method.getModifiers())
+    /**
+     * Protected methods serve subclasses, and Spring's own base classes have final getters of what is set at startup.
+     */
+    private static boolean isCalledOnProxy(Method method) {
+        int modifiers = Modifier.FINAL | Modifier.STATIC | Modifier.PRIVATE | Modifier.PROTECTED;
+        return (method.getModifiers() & modifiers) == Modifier.FINAL
+                && method.getDeclaringClass() != Object.class
                 && !method.getDeclaringClass().getName().startsWith("org.springframework.");
     }
 
-    private static boolean isConstant(Field field) {
-        return Modifier.isFinal(field.getModifiers())
-                || INJECTIONS.stream().anyMatch(MergedAnnotations.from(field)::isPresent);
-    }
-
-    private static MandateConfigurationException refused(Class<?> type, Method method, Field field) {
+    private static MandateConfigurationException refused(Class<?> type, Method method, String flaw) {
         return new MandateConfigurationException(
                 type.getName() + " needs a proxy for Mandate's annotations. Its final method "
-                        + ClassUtils.getQualifiedMethodName(method) + " would run on that proxy, which does not see the"
-                        + " changes of the field '" + field.getName() + "'.",
-                "Remove final from the method (in Kotlin, make it open), make the field final, or move the annotated"
-                        + " methods to a bean of their own.");
+                        + ClassUtils.getQualifiedMethodName(method) + " would run on that proxy, which " + flaw + ".",
+                "Remove final from the method (in Kotlin, make it open), or move the annotated methods to a bean of their own.");
     }
 }
