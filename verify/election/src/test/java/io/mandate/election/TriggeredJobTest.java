@@ -27,7 +27,6 @@ class TriggeredJobTest {
     private boolean wasInterrupted;
     private boolean triggerFails;
     private boolean isDescribed = true;
-    private boolean isOffWhileClosed = true;
 
     /** Names each multiple of the period, or one period after each run, beginning with the initial delay. */
     private final class Trigger implements JobTrigger {
@@ -50,11 +49,6 @@ class TriggeredJobTest {
         @Override
         public boolean isDescribed() {
             return isDescribed;
-        }
-
-        @Override
-        public boolean isOffWhileClosed() {
-            return isOffWhileClosed;
         }
 
         @Override
@@ -531,20 +525,6 @@ class TriggeredJobTest {
         fleet.soon(refreshed.closeAsync());
         schedule(next, new Trigger(10, true, 0));
         fleet.soon(first.closeAsync());
-        fleet.runUntil(95);
-
-        assertThat(fleet.slotsOf("job")).containsExactly(70L, 80L, 90L);
-    }
-
-    @Test
-    void aJobThatItsFrameworkHasClosedForAWhileRunsTheSlotOfThatTime() {
-        isOffWhileClosed = false;
-        Election first = rolledOut();
-        LeaderSchedule refreshed = schedule(first, new Trigger(10, true, 0));
-        fleet.runUntil(75);
-        fleet.soon(refreshed.closeAsync());
-        fleet.runUntil(83);
-        schedule(first, new Trigger(10, true, 0));
         fleet.runUntil(95);
 
         assertThat(fleet.slotsOf("job")).containsExactly(70L, 80L, 90L);

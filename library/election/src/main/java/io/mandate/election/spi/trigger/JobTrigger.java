@@ -31,14 +31,6 @@ public interface JobTrigger {
     /** Whether the job begins anew if its candidate finds no leader. Otherwise it goes on from its last run. */
     boolean restarts();
 
-    /**
-     * Whether the application turns the job off by closing it, so that it begins anew at its next start. Otherwise only
-     * the framework closes it for a while, as for a refresh, and it goes on from its last run.
-     */
-    default boolean isOffWhileClosed() {
-        return true;
-    }
-
     /** Returns when the first run of a job that begins anew is due; empty if never. */
     Optional<Instant> first();
 

@@ -23,6 +23,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -172,6 +173,25 @@ class AddedLineTest extends ScheduledJobsFixture {
                         .getBean(InCycle.class)
                         .describe())
                 .isEqualTo("[east, west] for 30");
+    }
+
+    interface Purges {
+        @WithLock(name = "purge")
+        default String purge() {
+            return "purged";
+        }
+    }
+
+    static class Repositories {
+        @Bean
+        Purges purges() {
+            return (Purges) new ProxyFactory(new Purges() {}).getProxy();
+        }
+    }
+
+    @Test
+    void aBeanThatIsAProxyOfItsInterfacesAlreadyStarts() {
+        assertThat(start("", Repositories.class).getBean(Purges.class).purge()).isEqualTo("purged");
     }
 
     static class Buffer extends Constant {

@@ -32,9 +32,6 @@ public final class SlotPlanner {
     private final Instant started;
     private final boolean ledAtStart;
 
-    /** Whether the framework has closed the job here, and has started it again. */
-    private final boolean goesOn;
-
     private long token;
     private Instant taken = Instant.MIN;
     private boolean catchesUp;
@@ -54,10 +51,7 @@ public final class SlotPlanner {
         this.arrival = arrival;
         this.policy = policy;
         this.fields = fields;
-        Instant closed = arrival.offSince(job);
-        this.goesOn =
-                !closed.equals(Instant.MAX) && !policy.trigger().orElseThrow().isOffWhileClosed();
-        this.offSince = goesOn ? Instant.MAX : closed;
+        this.offSince = arrival.offSince(job);
         this.started = now();
     }
 
@@ -82,7 +76,6 @@ public final class SlotPlanner {
         JobTrigger trigger = policy.trigger().orElseThrow();
         boolean mayBeginAnew = isFirstTerm
                 && !hasRun
-                && !goesOn
                 && trigger.restarts()
                 // A run since this start shows that the former leader was alive.
                 && job.runs()

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -47,6 +48,7 @@ public final class BeanProxies implements SmartInstantiationAwareBeanPostProcess
             return bean;
         }
         Object proxy = proxyOf(name, bean, target);
+        serveFinalMethods(target, proxy);
         early.put(name, proxy);
         return proxy;
     }
@@ -121,7 +123,7 @@ public final class BeanProxies implements SmartInstantiationAwareBeanPostProcess
 
     private static void serveFinalMethods(Object target, Object proxy) {
         Class<?> type = ClassUtils.getUserClass(target);
-        if (!type.isInstance(proxy)) {
+        if (!AopUtils.isCglibProxy(proxy) || !type.isInstance(proxy)) {
             return;
         }
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, BeanProxies::isCalledOnProxy)) {

@@ -98,8 +98,8 @@ public final class ScheduledJobs implements ApplicationListener<ContextClosedEve
         FrameworkJobs.Threads shared =
                 threads.computeIfAbsent(scheduler.qualifier(), first -> new FrameworkJobs.Threads());
         ScheduledJob job = new ScheduledJob(declared, trigger, scheduler, shared, () -> jobs.scheduleOf(name));
-        JobDefinition.Timing timing = new JobDefinition.Timing(
-                () -> trigger.schedule(this::runVirtually, declared.isInCode()), AS_IN_SPRING, false, limits -> {});
+        JobDefinition.Timing timing =
+                new JobDefinition.Timing(() -> trigger.schedule(this::runVirtually), AS_IN_SPRING, false, limits -> {});
         jobs.add(new JobDefinition(name, origin, timing, job, guard, (run, pieces) -> task.run()), defaults);
         var _ = job.whenComplete((none, cancelled) -> jobs.remove(name));
         return job;

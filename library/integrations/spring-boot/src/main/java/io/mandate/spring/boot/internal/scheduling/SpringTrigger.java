@@ -39,7 +39,6 @@ final class SpringTrigger implements JobTrigger {
 
     private final AtomicInteger starts = new AtomicInteger();
     private volatile @Nullable Executor threads;
-    private volatile boolean isInCode;
 
     /** Whether a run of the schedule has begun in this process. */
     private final AtomicBoolean hasRun;
@@ -126,8 +125,7 @@ final class SpringTrigger implements JobTrigger {
      * Returns the schedule for a start of the job. After a further start in this process, Spring would go on from its
      * last run.
      */
-    Schedule schedule(Executor threads, boolean isInCode) {
-        this.isInCode = isInCode;
+    Schedule schedule(Executor threads) {
         starts.incrementAndGet();
         this.threads = threads;
         return FrameworkJobs.schedule(this);
@@ -151,11 +149,6 @@ final class SpringTrigger implements JobTrigger {
     @Override
     public boolean hasFixedTimes() {
         return hasFixedTimes;
-    }
-
-    @Override
-    public boolean isOffWhileClosed() {
-        return isInCode;
     }
 
     @Override
