@@ -33,7 +33,7 @@ class CheckOfMissedSlotsTest {
         JdbcTemplate jdbc;
 
         @GuardedJob(name = "by-clock", cron = "@daily")
-        void byClock() {
+        void byClock(Instant slot) {
             book(Instant.now());
         }
 
@@ -79,6 +79,12 @@ class CheckOfMissedSlotsTest {
             assertThatThrownBy(() -> verifyDays(context, "by-clock")).hasMessageContaining("use the slot instead");
             verifyDays(context, "by-slot");
             verifyDays(context, "by-slot");
+
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            jdbc.update("DELETE FROM booking");
+            context.getBean(JobChecks.class).run("by-slot", Instant.parse("1970-02-01T00:00:00Z"));
+            context.getBean(JobChecks.class).run("by-slot", Instant.parse("1970-02-01T00:00:00Z"));
+            assertThat(jdbc.queryForList("SELECT day FROM booking", Long.class)).containsExactly(31L);
         }
     }
 }

@@ -1,6 +1,7 @@
 package example.jobs;
 
 import io.mandate.spring.boot.GuardedJob;
+import java.time.Instant;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -15,8 +16,8 @@ public class FirstJob {
     @Autowired
     JdbcTemplate jdbc;
 
-    @GuardedJob(cron = "*/5 * * * * *")
-    void bill() {
+    @GuardedJob(name = "bill", cron = "*/5 * * * * *")
+    void bill(Instant slot) {
         invoices.saveAndFlush(Invoice.to(0));
         jdbc.update("UPDATE invoice SET customer = customer + 1");
         System.out.println("has billed");

@@ -18,7 +18,7 @@ public class LongJob {
     @Autowired
     Invoices invoices;
 
-    @GuardedJob(fixedDelay = "1d", initialDelay = "0s")
+    @GuardedJob(name = "bill", fixedDelay = "1d", initialDelay = "0s")
     void bill(Pieces pieces) {
         for (int customer = 0; customer < PIECES; customer++) {
             Invoice invoice = Invoice.to(customer);

@@ -17,6 +17,7 @@ import io.mandate.spring.boot.test.AutoConfigureJobChecks;
 import io.mandate.spring.boot.test.JobChecks;
 import io.mandate.testkit.job.JobCheck;
 import jakarta.persistence.EntityManagerFactory;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,44 +111,44 @@ final class Shop implements AutoCloseable {
 
         /** Only the last partition has work, so the check must run them all. */
         @GuardedJob(name = "partitioned", cron = "@yearly", partitions = 2)
-        void partitioned(JobPartition partition, Pieces pieces) {
+        void partitioned(Instant slot, JobPartition partition, Pieces pieces) {
             if (partition.index() == 1) {
                 body.accept(pieces);
             }
         }
 
         @GuardedJob(name = "jpa", cron = "@daily")
-        void jpa() {
+        void jpa(Instant slot) {
             body.accept(AT_ONCE);
         }
 
         @GuardedJob(name = "one-attempt", cron = "@daily", attemptsMax = 1)
-        void oneAttempt() {
+        void oneAttempt(Instant slot) {
             body.accept(AT_ONCE);
         }
 
         @GuardedJob(name = "jpa-pieces", cron = "@daily")
-        void jpaPieces(Pieces pieces) {
+        void jpaPieces(Instant slot, Pieces pieces) {
             body.accept(pieces);
         }
 
         @GuardedJob(name = "jdbc", cron = "@daily", transactionManager = "jdbc")
-        void jdbc() {
+        void jdbc(Instant slot) {
             body.accept(AT_ONCE);
         }
 
         @GuardedJob(name = "jdbc-pieces", cron = "@daily", transactionManager = "jdbc")
-        void jdbcPieces(Pieces pieces) {
+        void jdbcPieces(Instant slot, Pieces pieces) {
             body.accept(pieces);
         }
 
         @GuardedJob(name = "tenants", cron = "@daily", transactionManager = "tenants")
-        void tenants() {
+        void tenants(Instant slot) {
             body.accept(AT_ONCE);
         }
 
         @GuardedJob(name = "tenants-pieces", cron = "@daily", transactionManager = "tenants")
-        void tenantsPieces(Pieces pieces) {
+        void tenantsPieces(Instant slot, Pieces pieces) {
             body.accept(pieces);
         }
 

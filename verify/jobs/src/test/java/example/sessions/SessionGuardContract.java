@@ -13,9 +13,11 @@ import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.Proxies;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.run.Lasting;
 import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.TimedLock;
@@ -24,6 +26,7 @@ import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -34,6 +37,8 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -43,6 +48,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -105,6 +111,37 @@ abstract class SessionGuardContract {
         });
 
         assertThat(run(old, "SELECT author FROM invoice ORDER BY id")).containsExactly("old", "audit");
+    }
+
+    /** The wrapper of AWS does that at a failover. */
+    @Test
+    void aJobDoesNotGoOnInTheSessionThatAWrapperHasPutInPlaceOfItsOwn() throws Exception {
+        try (Connection first = DriverManager.getConnection(rig.url);
+                Connection second = DriverManager.getConnection(rig.url)) {
+            AtomicReference<Connection> present = new AtomicReference<>(first);
+            Connection wrapper = Proxies.of(
+                    Connection.class, (method, arguments) -> Proxies.forward(present.get(), method, arguments));
+            DataSource failingOver =
+                    JdbcJob.watch(new DelegatingDataSource(rig.pool().unwatched()) {
+                        private final AtomicBoolean isFirst = new AtomicBoolean(true);
+
+                        @Override
+                        public Connection getConnection() throws SQLException {
+                            return isFirst.getAndSet(false) ? wrapper : super.getConnection();
+                        }
+                    });
+
+            as(1, () -> {
+                try (Connection connection = failingOver.getConnection()) {
+                    run(connection, insert(1, "marked"));
+                    present.set(second);
+                    assertThatThrownBy(() -> run(connection, insert(2, "unmarked")))
+                            .hasMessageContaining("borrow a new connection");
+                }
+            });
+        }
+
+        assertThat(rig.authors()).containsExactly("marked");
     }
 
     private List<String> readAs(long token) {

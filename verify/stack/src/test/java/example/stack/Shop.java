@@ -4,6 +4,7 @@ import io.mandate.spring.boot.GuardedJob;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.LeaderTasks;
 import java.time.Duration;
+import java.time.Instant;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -77,7 +78,7 @@ class Shop {
         Reminders reminders;
 
         @GuardedJob(name = "bill", fixedRate = "1s")
-        void bill() {
+        void bill(Instant slot) {
             work.handle("bill");
         }
 

@@ -2,6 +2,7 @@ package io.mandate.election;
 
 import io.mandate.election.internal.elections.runtime.ScheduleAccess;
 import io.mandate.election.internal.jobs.admin.JobKeys;
+import io.mandate.election.internal.jobs.driver.RunPlaces;
 import io.mandate.election.internal.jobs.driver.ScheduleSettings;
 import io.mandate.election.internal.jobs.driver.Schedules;
 import io.mandate.election.internal.jobs.rules.JobPolicy;
@@ -52,7 +53,7 @@ public final class ScheduleBuilder {
     private CompletionStage<?> ready = CompletableFuture.completedFuture(true);
     private boolean spread;
     private int partitions = 1;
-    private int partitionsAtOnce = Integer.MAX_VALUE;
+    private int partitionsAtOnce = RunPlaces.DEFAULT;
     private boolean enabled = true;
 
     ScheduleBuilder(Schedules schedules, Schedule schedule) {
@@ -188,8 +189,9 @@ public final class ScheduleBuilder {
 
     /**
      * Sets the most runs of this job's {@linkplain #partitions partitions} that work at once on one candidate, at least
-     * 1. By default there is no limit. Further runs wait in order, which counts towards no time limit, and a partition
-     * that waits for a retry takes no place. Runs that wait for other partitions of the job must not have a limit.
+     * 1. The default is 4. Further runs wait in order, which counts towards no time limit. A partition that waits for a
+     * retry takes no place, and a run that has become {@linkplain JobProgress.Running#slowAt slow} gives up its own.
+     * Runs that wait for each other need a place for each partition.
      */
     public ScheduleBuilder partitionsAtOnce(int runs) {
         this.partitionsAtOnce = runs;

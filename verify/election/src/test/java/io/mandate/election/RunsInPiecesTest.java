@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.GuardedAction;
-import io.mandate.election.internal.jobs.driver.JobReports;
+import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.NothingSentException;
 import io.mandate.testkit.InMemoryStore;
@@ -29,7 +29,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,9 +48,6 @@ class RunsInPiecesTest {
     private final ElectionRuntime runtime = ElectionRuntime.create();
     private final InMemoryStore store = SimulatedStore.inMemory();
     private final Jobs jobs = Jobs.of(store, "shop");
-
-    @AutoClose
-    private final LoggedLines log = LoggedLines.of(JobReports.class);
 
     @AfterEach
     void close() {
@@ -367,18 +363,39 @@ class RunsInPiecesTest {
         assertThat(mails).hasSize(4);
     }
 
-    @ParameterizedTest
-    @CsvSource({"16, 2147483647, 0", "20, 2147483647, 1", "20, 20, 0"})
-    void manyPartitionsAtOnceAreWarnedOfOnceUnlessALimitIsSet(int partitions, int atOnce, int warnings)
-            throws Exception {
-        CountDownLatch all = new CountDownLatch(partitions);
-        start(job -> job.partitions(partitions).partitionsAtOnce(atOnce), (partition, pieces, slot) -> {
-            all.countDown();
-            all.await();
+    @Test
+    void aReplacedLeaderLeavesALoopThatCatchesItsPieces() throws Exception {
+        RunWork guarded = JdbcJob.guardedInPieces("bill", pool, (pieces, slot) -> {
+            for (String order : List.of("ada", "bob", "eve")) {
+                mails.add(order);
+                try {
+                    pieces.once(order, connection -> {});
+                } catch (RuntimeException ofThisOrder) {
+                    attempts.add(order);
+                }
+            }
         });
-        request(partitions);
-        awaitSuccess();
+        guarded.run(new Run(StoppedTerm.of("shop", "successor", 2), "bill", Instant.EPOCH, 1, false));
+        mails.clear();
 
-        assertThat(log.of("many-partitions-at-once")).hasSize(warnings);
+        assertThatThrownBy(() -> guarded.run(
+                        new Run(StoppedTerm.of("shop", "replaced", 1), "bill", Instant.EPOCH.plusSeconds(1), 1, false)))
+                .isInstanceOf(StaleTokenException.class);
+        assertThat(mails).containsExactly("ada");
+    }
+
+    @Test
+    void fourPartitionsWorkAtOnceByDefault() throws Exception {
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        start(job -> job.partitions(7), (partition, pieces, slot) -> mayEnd.await());
+        request(7);
+
+        eventually(
+                "three of seven wait",
+                () -> jobs.progress("bill").get().runs(),
+                runs -> runs.size() == 7
+                        && runs.stream().filter(JobProgress.Running::waits).count() == 3);
+        mayEnd.countDown();
+        awaitSuccess();
     }
 }

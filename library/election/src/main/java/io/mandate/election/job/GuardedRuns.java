@@ -11,6 +11,7 @@ import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.runs.JobDatabase;
 import io.mandate.election.internal.jdbc.runs.JobRunner;
 import io.mandate.election.internal.jdbc.runs.RunPieces;
+import io.mandate.election.spi.jdbc.JobTenant;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
 import java.time.Duration;
@@ -52,9 +53,9 @@ public final class GuardedRuns {
             return null;
         }
 
-        /** Returns a value that changes with the tenant to which a new transaction of this thread would go. */
-        default @Nullable Object currentTenant() {
-            return null;
+        /** Returns the tenant to which a new transaction of this thread would go. */
+        default JobTenant currentTenant() {
+            return new OnlyTenant(this);
         }
 
         /** Returns whether the guard may create its tables in a database or schema that lacks them. */
@@ -68,6 +69,13 @@ public final class GuardedRuns {
          */
         default int openMax() {
             return 0;
+        }
+    }
+
+    private record OnlyTenant(Transactions transactions) implements JobTenant {
+        @Override
+        public void inNew(GuardedAction<Connection> work) throws Exception {
+            transactions.inNew(work);
         }
     }
 

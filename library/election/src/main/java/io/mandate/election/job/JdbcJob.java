@@ -16,6 +16,7 @@ import io.mandate.election.internal.jdbc.sessions.SparedSessions;
 import io.mandate.election.internal.jdbc.sql.Transaction;
 import io.mandate.election.internal.jdbc.turns.PoolShare;
 import io.mandate.election.internal.jobs.driver.ElectionCheck;
+import io.mandate.election.internal.jobs.driver.RunPlaces;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.shared.integration.JobOwner;
 import io.mandate.election.internal.threads.RunPool;
@@ -170,7 +171,7 @@ public final class JdbcJob {
             int partitions,
             DataSource dataSource,
             PartitionWork work) {
-        return startPartitioned(election, name, schedule, partitions, Integer.MAX_VALUE, dataSource, work);
+        return startPartitioned(election, name, schedule, partitions, RunPlaces.DEFAULT, dataSource, work);
     }
 
     /**

@@ -7,9 +7,10 @@ import java.util.function.Consumer;
  * Commits a long run in pieces. A repetition of the slot skips the pieces that have committed, so a successor goes on
  * where the last leader has stopped. Only the thread of the run may use this object.
  *
- * <p>If the run must move to another instance, the next piece throws an {@link Error}, which a loop that catches the
- * exceptions of single pieces lets pass. The slot goes on there, and the run counts neither as an attempt nor as a
- * failure.
+ * <p>If no further piece can succeed, a piece throws an {@link Error}, which a loop that catches the exceptions of
+ * single pieces lets pass. That is so once the leader is replaced, the run is interrupted, or a write was refused. It
+ * is also so if the run must move to another instance. The slot then goes on there, and the run counts neither as an
+ * attempt nor as a failure.
  *
  * @apiNote For applications with jobs.
  */

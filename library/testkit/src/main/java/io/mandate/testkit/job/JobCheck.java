@@ -1,12 +1,15 @@
 package io.mandate.testkit.job;
 
+import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.election.internal.Proxies;
+import io.mandate.testkit.internal.StoppedTerm;
 import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -170,6 +173,18 @@ public final class JobCheck {
         } finally {
             active.set(null);
         }
+    }
+
+    /**
+     * Runs a job once for a slot of your choice, and pauses nothing. An exactly-once job skips a slot that has
+     * committed in its database before, also in an earlier test.
+     *
+     * @throws Exception what the job has thrown
+     */
+    public void run(CheckedJob job, Instant slot) throws Exception {
+        job.newWork()
+                .run(new Run(
+                        StoppedTerm.of(job.terms.get()), job.name, Objects.requireNonNull(slot, "slot"), 1, false));
     }
 
     private synchronized Report run(String name, Trials trials) {

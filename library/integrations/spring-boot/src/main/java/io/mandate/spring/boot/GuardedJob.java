@@ -70,13 +70,17 @@ public @interface GuardedJob {
     int partitions() default 1;
 
     /**
-     * The name of the job, which no other exactly-once job on the database may have. Defaults to
-     * {@code beanName.methodName}, so without an explicit name, renaming the bean or the method creates a new job.
+     * The name of the job, which no other exactly-once job on the database may have. It is required, and must never
+     * change: a job with another name repeats the slots of this one after a rollback.
      */
     @AliasFor(annotation = LeaderScheduled.class)
     String name() default "";
 
-    /** The policy for slots that passed without a leader, or whose run was cut off. By default they all run. */
+    /**
+     * The policy for slots that passed without a leader, or whose run was cut off. By default they all run, so the
+     * method must take the slot as an {@link java.time.Instant} or a {@link io.mandate.election.Run}, unless it has a
+     * {@link #fixedDelay}.
+     */
     @AliasFor(annotation = LeaderScheduled.class)
     MissedRuns missedRuns() default MissedRuns.CATCH_UP;
 

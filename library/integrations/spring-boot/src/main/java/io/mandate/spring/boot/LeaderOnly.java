@@ -45,6 +45,12 @@ public @interface LeaderOnly {
     String election() default "";
 
     /**
+     * The name of a {@code @Scheduled} method's job, which may contain placeholders and SpEL. Defaults to
+     * {@code beanName.methodName}, so without it, renaming the bean or the method creates a new job.
+     */
+    String name() default "";
+
+    /**
      * Whether a {@code void} method throws {@link NotLeaderException} on an instance that does not lead. By default the
      * call is skipped silently.
      */

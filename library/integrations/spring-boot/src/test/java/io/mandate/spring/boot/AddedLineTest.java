@@ -32,6 +32,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
 import org.springframework.scheduling.Trigger;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
@@ -100,6 +102,44 @@ class AddedLineTest extends ScheduledJobsFixture {
                 .extracting(JobStatus::name)
                 .hasSize(2)
                 .allMatch(name -> name.matches("\\p{XDigit}{8}-.{95}\\.tick"));
+    }
+
+    @EnableAsync
+    static class Overlapping {
+        @Async
+        @Scheduled(fixedDelay = 1_000)
+        @LeaderOnly
+        void bill() {}
+    }
+
+    @Test
+    void anAsynchronousJobIsRefused() {
+        assertThatThrownBy(() -> start("", Overlapping.class))
+                .hasMessageContainingAll("Overlapping.bill", "Remove @Async");
+    }
+
+    static class Named {
+        @Scheduled(cron = "@daily")
+        @Scheduled(cron = "@hourly")
+        @LeaderOnly(name = "${job}")
+        void bill() {}
+    }
+
+    static class NamedCall {
+        @LeaderOnly(name = "billing")
+        void bill() {}
+    }
+
+    @Test
+    void onlyAJobHasAName() {
+        Jobs jobs = jobs(start("job=billing", Named.class));
+
+        eventually(
+                "both are listed",
+                () -> jobs.list().join().stream().map(JobStatus::name).toList(),
+                List.of("billing", "billing.2")::equals);
+        assertThatThrownBy(() -> start("", NamedCall.class))
+                .hasMessageContainingAll("NamedCall.bill", "Remove the name");
     }
 
     @Scope("prototype")

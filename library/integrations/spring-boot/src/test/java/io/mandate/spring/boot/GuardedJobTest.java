@@ -5,21 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.Run;
 import io.mandate.election.job.Pieces;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.store.jdbc.JdbcStore;
 import java.io.IOException;
 import java.sql.Connection;
+import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
-import net.javacrumbs.shedlock.core.LockAssert;
 import net.javacrumbs.shedlock.core.LockProvider;
-import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
@@ -89,7 +88,7 @@ class GuardedJobTest {
     }
 
     record Unlucky(JdbcTemplate jdbc, AtomicInteger calls) {
-        @GuardedJob(fixedDelay = "1d", initialDelay = "0s")
+        @GuardedJob(name = "bill", fixedDelay = "1d", initialDelay = "0s")
         void bill(Run run) throws IOException {
             jdbc.update("INSERT INTO invoice VALUES (?)", "attempt " + calls.incrementAndGet());
             if (calls.get() == 1) {
@@ -112,7 +111,7 @@ class GuardedJobTest {
             this.jdbc = jdbc;
         }
 
-        @GuardedJob(fixedDelay = "1d", initialDelay = "0s")
+        @GuardedJob(name = "bill", fixedDelay = "1d", initialDelay = "0s")
         @Transactional(isolation = Isolation.SERIALIZABLE)
         void bill() {
             jdbc.update("INSERT INTO invoice VALUES (?)", "level " + jdbc.execute(Connection::getTransactionIsolation));
@@ -174,53 +173,37 @@ class GuardedJobTest {
     static class ShedLock {
         @Bean
         LockProvider provider(JdbcTemplate jdbc) {
-            jdbc.execute("CREATE TABLE shedlock (name VARCHAR PRIMARY KEY, lock_until TIMESTAMP, locked_at TIMESTAMP,"
-                    + " locked_by VARCHAR)");
-            LockProvider table = new JdbcTemplateLockProvider(jdbc);
-            // The time of the lock passes after each attempt that has found it held.
-            return wanted -> {
-                Optional<SimpleLock> lock = table.lock(wanted);
-                if (lock.isEmpty()) {
-                    jdbc.update("UPDATE shedlock SET lock_until = TIMESTAMP '2000-01-01 00:00:00'");
-                }
-                return lock;
-            };
+            return new JdbcTemplateLockProvider(jdbc);
         }
     }
 
     static class Locked {
-        private final JdbcTemplate jdbc;
-
-        Locked(JdbcTemplate jdbc) {
-            this.jdbc = jdbc;
-        }
-
         @GuardedJob(name = "bill", cron = "@daily")
-        @SchedulerLock(name = "bill", lockAtLeastFor = "5m")
-        public void bill(Run run) {
-            LockAssert.assertLocked();
-            jdbc.update("INSERT INTO invoice VALUES (?)", "slot " + run.slot().getEpochSecond());
-            if (run.slot().getEpochSecond() == 1 && run.attempt() == 1) {
-                throw new IllegalStateException("no paper");
-            }
-        }
+        @SchedulerLock(name = "bill")
+        public void bill(Instant slot) {}
+    }
+
+    static class Nameless {
+        @GuardedJob(cron = "@daily")
+        void bill(Instant slot) {}
+    }
+
+    static class Blind {
+        @GuardedJob(name = "bill", cron = "@daily")
+        void bill(Pieces pieces) {}
+    }
+
+    static class Latest {
+        @GuardedJob(name = "bill", cron = "@daily", missedRuns = MissedRuns.LATEST)
+        void bill() {}
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void aSchedulerLockSurroundsTheTransactionAndSkipsNoSlotInSilence(CapturedOutput output) throws Exception {
-        ApplicationContext instance = instances.start(
-                "mandate.jobs.enabled=false", CapturedJobs.class, Database.class, ShedLock.class, Locked.class);
-        CapturedJobs jobs = instance.getBean(CapturedJobs.class);
-
-        assertThatThrownBy(() -> jobs.run("bill", 1, 1)).hasMessage("no paper");
-        jobs.run("bill", 1, 2);
-        jobs.run("bill", 2, 1);
-        // This slot was not due when the job took the lock, so an older instance may be the holder.
-        jobs.run("bill", Integer.MAX_VALUE, 1);
-
-        awaitInvoices(instance, "slot 1", "slot 2");
-        assertThat(output.getAll()).containsOnlyOnce("scheduler-lock-skips-slot job=bill slot=2038-01-19T03:14:07Z");
+    void aJobThatWouldLoseOrDoubleWorkStopsTheStart() {
+        assertRefused("would skip slots", Database.class, ShedLock.class, Locked.class);
+        assertRefused("add name = \"guardedJobTest.Nameless.bill\"", Database.class, Nameless.class);
+        assertRefused("Instant parameter", Database.class, Blind.class);
+        assertThat(instances.start("", Database.class, Latest.class).isActive()).isTrue();
     }
 
     /** Each run has a thread of its own, and so another pool, as after a refresh. */
@@ -250,27 +233,27 @@ class GuardedJobTest {
     }
 
     static class Plain {
-        @GuardedJob(cron = "@daily")
-        void bill() {}
+        @GuardedJob(name = "bill", cron = "@daily")
+        void bill(Instant slot) {}
     }
 
     static class Deferred {
-        @GuardedJob(cron = "@daily")
-        CompletableFuture<String> bill() {
+        @GuardedJob(name = "bill", cron = "@daily")
+        CompletableFuture<String> bill(Instant slot) {
             return new CompletableFuture<>();
         }
     }
 
     static class Apart {
-        @GuardedJob(cron = "@daily")
+        @GuardedJob(name = "bill", cron = "@daily")
         @Transactional(propagation = Propagation.REQUIRES_NEW)
-        void bill() {}
+        void bill(Instant slot) {}
     }
 
     @Transactional
     static class PiecesInTransaction {
-        @GuardedJob(cron = "@daily")
-        void bill(Pieces pieces) {}
+        @GuardedJob(name = "bill", cron = "@daily")
+        void bill(Instant slot, Pieces pieces) {}
     }
 
     static class HiddenDataSource {

@@ -112,7 +112,7 @@ class InvisibleProxyTest {
     }
 
     static class Guarded {
-        @GuardedJob(fixedDelay = "1d", initialDelay = "1d")
+        @GuardedJob(name = "bill", fixedDelay = "1d", initialDelay = "1d")
         void bill() {}
     }
 

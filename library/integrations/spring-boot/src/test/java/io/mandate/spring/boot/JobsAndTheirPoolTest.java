@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +106,7 @@ class JobsAndTheirPoolTest {
 
     static class Frequent {
         @GuardedJob(name = "bill", fixedRate = "100ms")
-        void bill() {}
+        void bill(Instant slot) {}
     }
 
     @Test

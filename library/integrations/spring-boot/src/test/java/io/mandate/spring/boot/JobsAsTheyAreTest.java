@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -466,8 +467,8 @@ class JobsAsTheyAreTest {
     }
 
     static class Once {
-        @GuardedJob(cron = "@daily")
-        void run() {}
+        @GuardedJob(name = "bill", cron = "@daily")
+        void run(Instant slot) {}
     }
 
     @Test

@@ -145,21 +145,13 @@ class LastingRunsTest extends ScheduledJobsFixture {
             steps.done.add("began");
             return Mono.fromFuture(steps.end, true).then(Mono.error(new IllegalStateException("the feed is empty")));
         }
-
-        @Async
-        @Scheduled(fixedRate = 1, timeUnit = TimeUnit.DAYS)
-        @LeaderOnly(guarded = true)
-        void later() {
-            steps.done.add("later " + SessionGuard.isActive());
-        }
     }
 
     @Test
-    void aReactiveRunLastsUntilItsStreamEndsAndAnAsynchronousOneIsGuarded() {
+    void aReactiveRunLastsUntilItsStreamEnds() {
         ApplicationContext app = start("mandate.ttl=1s", Streams.class);
         Steps steps = app.getBean(Steps.class);
         steps.await("began");
-        steps.await("later true");
 
         loseTermAndLeadAgain(app);
         steps.end.complete(true);

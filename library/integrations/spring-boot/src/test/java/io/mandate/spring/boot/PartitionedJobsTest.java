@@ -145,7 +145,7 @@ class PartitionedJobsTest {
         final Set<Integer> begun = ConcurrentHashMap.newKeySet();
 
         @GuardedJob(name = "bill", fixedRate = "1000d", partitions = 4)
-        void bill(JobPartition partition, Pieces pieces) throws InterruptedException {
+        void bill(Instant slot, JobPartition partition, Pieces pieces) throws InterruptedException {
             begun.add(partition.index());
             mayEnd.await();
         }

@@ -14,6 +14,8 @@ import jakarta.persistence.Id;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,12 +88,12 @@ class TenantsTest {
         volatile Consumer<Pieces> body = pieces -> {};
 
         @GuardedJob(name = "whole", cron = "@daily")
-        void whole() {
+        void whole(Instant slot) {
             body.accept((name, work) -> work.run());
         }
 
         @GuardedJob(name = "pieces", cron = "@daily")
-        void inPieces(Pieces pieces) {
+        void inPieces(Instant slot, Pieces pieces) {
             body.accept(pieces);
         }
     }
@@ -402,15 +404,26 @@ class TenantsTest {
         assertThat(log.getAll()).containsOnlyOnce("job-has-cleared-its-tenant method=" + Billing.class.getName());
     }
 
-    @Test
-    void workOutsideATransactionThatClearsItsTenantIsLogged(CapturedOutput log) throws Exception {
-        Shop shop = start("routing");
+    @ParameterizedTest
+    @ValueSource(strings = {"routing", "resolver"})
+    void workOutsideATransactionThatClearsItsTenantIsNotRepeated(String by) throws Exception {
+        Shop shop = start(by);
+        List<String> calls = new ArrayList<>();
+        Consumer<String> service = call -> {
+            calls.add(call);
+            TENANT.remove();
+        };
 
-        shop.run("pieces", 1, pieces -> as("ASH", () -> pieces.atLeastOnce("keeps", key -> TENANT.set("ASH"))));
-        assertThat(log.getAll()).doesNotContain("piece-has-changed-its-tenant");
-        shop.run("pieces", 1, pieces -> as("ASH", () -> pieces.atLeastOnce("clears", key -> TENANT.remove())));
+        for (int attempt = 1; attempt <= 2; attempt++) {
+            shop.run("pieces", attempt, pieces -> {
+                as("ASH", () -> pieces.atLeastOnce("charge", key -> service.accept("charge")));
+                as("ASH", () -> pieces.atMostOnce("mail", () -> service.accept("mail")));
+            });
+        }
 
-        assertThat(log.getAll()).contains("piece-has-changed-its-tenant job=pieces");
+        assertThat(calls).containsExactly("charge", "mail");
+        assertThat(admin.queryForObject("SELECT COUNT(*) FROM ASH.mandate_operation", Integer.class))
+                .isEqualTo(3);
     }
 
     @Test

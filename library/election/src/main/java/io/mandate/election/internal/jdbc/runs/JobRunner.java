@@ -5,6 +5,7 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
+import io.mandate.election.spi.jdbc.JobTenant;
 import io.mandate.election.spi.jdbc.ThreadScope;
 import java.sql.Connection;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the work of one exactly-once job, with the calling thread as the run's own, and tells the schedule why a run has
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param preparation runs before each run, and throws a {@link GuardException} if the database fails
  * @param inNewTransaction runs work with the connection of a new transaction, which commits unless the work throws
- * @param tenant gives a value that changes with the tenant of such a transaction
+ * @param tenant gives the tenant to which such a transaction would go now
  * @param saysNothingWasSent tests the exception of a piece that runs at most once
  */
 public record JobRunner(
         Runnable preparation,
         GuardedAction<GuardedAction<Connection>> inNewTransaction,
-        Supplier<@Nullable Object> tenant,
+        Supplier<JobTenant> tenant,
         RunFailures.Refusals refusals,
         Predicate<Exception> saysNothingWasSent) {
     /** Whether this thread is the own thread of a run. */
@@ -56,8 +56,8 @@ public record JobRunner(
             RunPieces pieces = new RunPieces(units, tenant, saysNothingWasSent);
             try {
                 work.run(pieces);
-            } catch (RunPieces.HandOver moves) {
-                throw new GuardException(String.valueOf(moves.getMessage()), null);
+            } catch (RunPieces.Stop stopped) {
+                throw stopped.reason;
             }
             pieces.requireComplete();
         });

@@ -59,6 +59,10 @@ public final class RunFailures {
         return refused;
     }
 
+    boolean hasRefusal() {
+        return refusal != null;
+    }
+
     void requireNoRefusal() {
         GuardException first = refusal;
         if (first != null) {

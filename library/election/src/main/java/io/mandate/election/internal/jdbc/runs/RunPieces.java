@@ -4,16 +4,17 @@ import io.mandate.election.Run;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.internal.OutsideEffects;
 import io.mandate.election.internal.RunSignals;
-import io.mandate.election.internal.shared.CallerWarning;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.spi.jdbc.JobTenant;
 import io.mandate.election.spi.retry.LogText;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,12 +35,6 @@ public final class RunPieces {
 
     private static final Logger LOG = LoggerFactory.getLogger(RunLog.of("Pieces"));
 
-    private static final CallerWarning CHANGES_TENANT = new CallerWarning(
-            RunLog.of("Pieces"),
-            "piece-has-changed-its-tenant",
-            "this piece and the next may be recorded for another tenant, so a retry can repeat them",
-            "let the piece's work restore the earlier tenant instead of clearing it");
-
     private static final GuardedAction<Connection> NOTHING = connection -> {};
 
     // The results of the first record of a piece that runs at most once, other than the initial empty one. The record
@@ -48,21 +43,25 @@ public final class RunPieces {
     private static final String SENT_AGAIN = "sent-again-1";
 
     /**
-     * Stops a run between two pieces. It is no exception, so that a loop does not take it for the failure of each
-     * further piece.
+     * Stops a run in which no further piece can succeed. It is no exception, so that a loop does not take it for the
+     * failure of one piece, and go on with the calls that it makes between them.
      */
-    static final class HandOver extends Error {
+    static final class Stop extends Error {
         private static final long serialVersionUID = 1L;
 
-        HandOver(String job) {
-            super("'" + job + "' leaves this instance, and its slot goes on with the next piece");
+        /** What the run fails with. */
+        final RuntimeException reason;
+
+        Stop(RuntimeException reason) {
+            super(reason.getMessage(), reason);
+            this.reason = reason;
         }
     }
 
     private final RunUnits units;
     private final RunFence fence;
     private final Run run;
-    private final Supplier<@Nullable Object> tenant;
+    private final Supplier<JobTenant> tenant;
     private final Predicate<Exception> saysNothingWasSent;
     private final RunSignals.PieceLog log;
     private final Set<String> done = new HashSet<>();
@@ -70,7 +69,7 @@ public final class RunPieces {
     private int records;
     private @Nullable Exception lastFailure;
 
-    RunPieces(RunUnits units, Supplier<@Nullable Object> tenant, Predicate<Exception> saysNothingWasSent) {
+    RunPieces(RunUnits units, Supplier<JobTenant> tenant, Predicate<Exception> saysNothingWasSent) {
         this.saysNothingWasSent = saysNothingWasSent;
         this.tenant = tenant;
         this.units = units;
@@ -88,8 +87,9 @@ public final class RunPieces {
     public void beforeRecord(String name, GuardedAction<String> work) {
         piece(name, 1, id -> {
             if (!units.isDone(id)) {
+                JobTenant own = tenant.get();
                 runOutside(name, id, work);
-                units.once(id, NOTHING);
+                unitsOf(own).once(id, NOTHING);
             }
         });
     }
@@ -106,8 +106,9 @@ public final class RunPieces {
             if (!isNew && units.isDone(ended)) {
                 return;
             } else if (isNew || units.changeResult(id, NOT_SENT::equals, SENT_AGAIN)) {
-                thrown.set(runOnce(name, id, work));
-                units.once(ended, NOTHING);
+                JobTenant own = tenant.get();
+                thrown.set(runOnce(name, id, work, own));
+                unitsOf(own).once(ended, NOTHING);
             } else if (units.once(ended, NOTHING)) {
                 LOG.warn(
                         "piece-may-be-lost job={} slot={} piece={} cause=\"{}\"",
@@ -137,13 +138,14 @@ public final class RunPieces {
      * Runs the work of a piece that runs at most once, and returns the exception by which the piece is lost, or null.
      * If the work has sent nothing, the piece is released for another attempt, and fails.
      */
-    private @Nullable Exception runOnce(String name, String operationId, GuardedAction<String> work) throws Exception {
+    private @Nullable Exception runOnce(String name, String operationId, GuardedAction<String> work, JobTenant own)
+            throws Exception {
         try {
             runOutside(name, operationId, work);
             return null;
         } catch (Exception failure) {
             if (saysNothingWasSent.test(failure)) {
-                release(operationId);
+                release(operationId, own);
                 throw failure;
             }
             LOG.warn("piece-not-repeated job={} slot={} piece={}", job(), run.slot(), LogText.word(name), failure);
@@ -152,10 +154,10 @@ public final class RunPieces {
     }
 
     /** Holds back an interruption of the run, which would end the wait for a connection and so lose the piece. */
-    private void release(String operationId) throws Exception {
+    private void release(String operationId, JobTenant own) throws Exception {
         boolean wasInterrupted = Thread.interrupted();
         try {
-            units.changeResult(operationId, any -> true, NOT_SENT);
+            unitsOf(own).changeResult(operationId, any -> true, NOT_SENT);
         } finally {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
@@ -170,14 +172,14 @@ public final class RunPieces {
     private void runOutside(String name, String operationId, GuardedAction<String> work) throws Exception {
         OutsideEffects.announce(name);
         byte[] identity = (run.job() + "/" + operationId).getBytes(StandardCharsets.UTF_8);
-        Object before = tenant.get();
-        try {
-            work.run(UUID.nameUUIDFromBytes(identity).toString());
-        } finally {
-            if (!Objects.equals(before, tenant.get())) {
-                CHANGES_TENANT.log("job=" + job());
-            }
-        }
+        work.run(UUID.nameUUIDFromBytes(identity).toString());
+    }
+
+    /**
+     * Returns the transactions for a record that follows a piece's work, which may have cleared or changed the tenant.
+     */
+    private RunUnits unitsOf(JobTenant own) {
+        return own.equals(tenant.get()) ? units : new RunUnits(fence, own::inNew);
     }
 
     private String idOf(String kind, String name) {
@@ -201,7 +203,8 @@ public final class RunPieces {
             // JDBC ignores an interruption, so a hand-over would otherwise wait for all pieces.
             boolean isInterrupted = Thread.interrupted();
             if (RunSignals.of(run).filter(RunSignals::yields).isPresent()) {
-                throw new HandOver(run.job());
+                throw new Stop(new GuardException(
+                        "'" + run.job() + "' leaves this instance, and its slot goes on with the next piece", null));
             } else if (isInterrupted) {
                 throw new InterruptedException();
             }
@@ -212,8 +215,17 @@ public final class RunPieces {
             records += itsRecords;
         } catch (Exception failure) {
             lastFailure = failure;
-            throw GuardException.unchecked("job/" + run.job(), run.term(), failure);
+            RuntimeException thrown = GuardException.unchecked("job/" + run.job(), run.term(), failure);
+            if (isReplaced(failure) || Thread.currentThread().isInterrupted() || fence.failures.hasRefusal()) {
+                throw new Stop(thrown);
+            }
+            throw thrown;
         }
+    }
+
+    private boolean isReplaced(Exception failure) {
+        return run.term().remaining().isZero()
+                || SqlFailures.causes(failure).anyMatch(StaleTokenException.class::isInstance);
     }
 
     private void follow(String name, GuardedAction<String> steps) throws Exception {

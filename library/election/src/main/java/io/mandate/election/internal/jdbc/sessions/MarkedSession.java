@@ -97,7 +97,7 @@ final class MarkedSession {
                     PoolEviction.evictAtClose(connection);
                 }
                 return physical.isClosed();
-            } else if (isReplaced()) {
+            } else if (isReplaced() || DriverInternals.hasLeft(connection, physical)) {
                 // The driver may still have the marked session, and return to it.
                 PoolEviction.discard(connection, physical, source);
                 return true;

@@ -120,7 +120,7 @@ final class Protection {
     }
 
     private boolean isReplaced() {
-        return driver.session() != login;
+        return driver.session() != login || DriverInternals.hasLeft(borrowing.connection(), physical);
     }
 
     /**

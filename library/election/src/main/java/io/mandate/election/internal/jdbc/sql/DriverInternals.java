@@ -116,6 +116,20 @@ public final class DriverInternals {
     }
 
     /**
+     * Whether a connection now unwraps to another one of the driver than before. A wrapper with a failover of its own,
+     * such as that of AWS, replaces it without closing itself. This makes no request.
+     *
+     * @param physical what {@link #physical} has returned
+     */
+    public static boolean hasLeft(Connection connection, Connection physical) {
+        try {
+            return connection.isWrapperFor(physical.getClass()) && connection.unwrap(physical.getClass()) != physical;
+        } catch (SQLException closedOrOpaque) {
+            return false;
+        }
+    }
+
+    /**
      * Returns the session id that the driver received at login. Behind a proxy this is the proxy's own id, and not the
      * server's.
      */

@@ -307,15 +307,6 @@ public final class JobReports implements JobLog {
         monitors.report(monitor -> monitor.pieceLost(job));
     }
 
-    void runsManyPartitions() {
-        LOG.warn(
-                "many-partitions-at-once {} runs={} remedy=\"{}\"",
-                fields,
-                RunPlaces.UNWARNED_MAX + 1,
-                "set mandate.jobs.partitions-at-once or ScheduleBuilder.partitionsAtOnce"
-                        + " to what your services and heap can bear");
-    }
-
     public void closed() {
         monitors.report(monitor -> monitor.jobClosed(job));
     }

@@ -61,8 +61,7 @@ final class PartitionedSchedule implements StartedSchedule {
         this.stopped = stopped;
         this.loop = election.loop().scheduler();
         this.reports = new JobReports(settings, election.monitors());
-        this.whole = new ScheduleSettings.Whole(
-                new RunPlaces(settings.partitionsAtOnce(), reports::runsManyPartitions), this::startOver);
+        this.whole = new ScheduleSettings.Whole(new RunPlaces(settings.partitionsAtOnce()), this::startOver);
         this.closed = election.candidate().threads().afterWork();
         this.waitsFor = settings.enabled() ? "its start" : "nothing: it is disabled on this candidate";
     }

@@ -5,26 +5,18 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Limits how many runs of one job's partitions work at once on a candidate. Further runs wait in order. Confined to the
- * loop.
+ * Limits how many runs of one job's partitions work at once on a candidate. Further runs wait in order, and a slow run
+ * gives up its place. Confined to the loop.
  */
 public final class RunPlaces {
-    /** Without a limit, more runs at once than this cause a warning. */
-    static final int UNWARNED_MAX = 16;
+    public static final int DEFAULT = 4;
 
     private final int places;
-    private final Runnable tooMany;
     private final Set<Runnable> working = new HashSet<>();
     private final Set<Runnable> waiting = new LinkedHashSet<>();
-    private boolean hasWarned;
 
-    /**
-     * @param places {@link Integer#MAX_VALUE} for no limit
-     * @param tooMany called once, when more than {@value #UNWARNED_MAX} runs work without a limit
-     */
-    RunPlaces(int places, Runnable tooMany) {
+    RunPlaces(int places) {
         this.places = places;
-        this.tooMany = tooMany;
     }
 
     /** Takes a place and returns true, or else queues the run, which is called when it has got its place. */
@@ -34,10 +26,6 @@ public final class RunPlaces {
             return false;
         }
         working.add(run);
-        if (places == Integer.MAX_VALUE && working.size() > UNWARNED_MAX && !hasWarned) {
-            hasWarned = true;
-            tooMany.run();
-        }
         return true;
     }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  * @param timeLimit the time limit of one run; empty for none
  * @param initialDelay counts from when {@code ready} has completed
  * @param partitions 1 for a job without partitions, and for a single partition
- * @param partitionsAtOnce {@link Integer#MAX_VALUE} for no limit
+ * @param partitionsAtOnce the most runs of its partitions that work at once
  * @param whole empty unless these are the settings of a single partition
  */
 public record ScheduleSettings(

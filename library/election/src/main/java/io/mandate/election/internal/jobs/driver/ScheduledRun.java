@@ -84,7 +84,7 @@ final class ScheduledRun {
                     }
                 },
                 thrown -> loop.execute(() -> returned(thrown)));
-        this.slowness = new SlowRunWatch(job.reports, loop, signals, thread::where);
+        this.slowness = new SlowRunWatch(job.reports, loop, signals, thread::where, this::leavePlace);
         this.drainTimeout = election.options().drainTimeout();
         this.places = job.settings.whole().map(ScheduleSettings.Whole::places);
     }
@@ -208,6 +208,10 @@ final class ScheduledRun {
         signals.drainsWithin(drainTimeout);
     }
 
+    private void leavePlace() {
+        places.ifPresent(limited -> limited.leave(atPlace));
+    }
+
     private void leaveQueue() {
         if (places.filter(limited -> limited.cancel(atPlace)).isPresent()) {
             scheduler.execute(() -> returned(null));
@@ -246,7 +250,7 @@ final class ScheduledRun {
         hasReturned = true;
         timers.forEach(Scheduler.Timer::cancel);
         slowness.stop();
-        places.ifPresent(limited -> limited.leave(atPlace));
+        leavePlace();
         boolean hasBegun = begun && signals.hasBegunWork();
         CompletableFuture<Boolean> noted = signals.end();
         JobRun ended = resultOf(signals.run(), hasBegun, thrown);

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs once that a run has become {@linkplain io.mandate.election.JobProgress.Running#slowAt slow}. Confined to the
+ * Reports once that a run has become {@linkplain io.mandate.election.JobProgress.Running#slowAt slow}. Confined to the
  * loop.
  */
 final class SlowRunWatch {
@@ -18,11 +18,13 @@ final class SlowRunWatch {
     private final Scheduler loop;
     private final RunClock clock;
     private final Supplier<String> where;
+    private final Runnable whenSlow;
     private final Optional<Duration> slowAfter;
     private Scheduler.@Nullable Timer timer;
 
     /** @param where gives the top of the stack of the run's thread */
-    SlowRunWatch(JobReports reports, Scheduler loop, RunClock clock, Supplier<String> where) {
+    SlowRunWatch(JobReports reports, Scheduler loop, RunClock clock, Supplier<String> where, Runnable whenSlow) {
+        this.whenSlow = whenSlow;
         this.reports = reports;
         this.loop = loop;
         this.clock = clock;
@@ -40,6 +42,7 @@ final class SlowRunWatch {
                 now, (clock.hasBegunWork() ? since : now).plus(slowAfter.orElse(Undone.FIRST_PIECES_MAX)));
         if (left.isNegative() || left.isZero()) {
             reports.slow(clock.run(), clock.pieces().position(), where.get());
+            whenSlow.run();
         } else {
             timer = loop.schedule(
                     TimeUnit.SECONDS.toNanos(Math.min(left.toSeconds() + 1, TimeUnit.DAYS.toSeconds(1))), this::check);

@@ -77,6 +77,24 @@ public final class JobChecks {
         });
     }
 
+    /**
+     * Runs a job once for a slot of your choice, with its guard and its transactions, which your own call of its method
+     * lacks. An exactly-once job skips a slot that has committed in its database before, also in an earlier test.
+     *
+     * @param job the job's name, as for {@link #verify}
+     * @throws AssertionError if the run fails, with its exception as the cause
+     */
+    public void run(String job, Instant slot) {
+        withTerms(jobs.named(job), CheckedJob::of, checked -> {
+            try {
+                jobs.check.run(checked, slot);
+                return checked;
+            } catch (Exception failure) {
+                throw new AssertionError("job '" + job + "' has failed for the slot " + slot, failure);
+            }
+        });
+    }
+
     private JobCheck.Report verify(
             String job, Function<RunWork, CheckedJob> instances, Executable setUp, Executable assertion) {
         ObservedJobs.Job found = jobs.named(job);

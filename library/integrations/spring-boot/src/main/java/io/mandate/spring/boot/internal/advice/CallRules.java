@@ -12,8 +12,6 @@ final class CallRules {
         CLEANS_UP,
         /** A term that is over, and whose beans and listeners the caller tells so. */
         CLEANS_UP_LATE,
-        /** A task that has outlived its lasting work and that work's term. */
-        OUTLIVES,
         NOTHING
     }
 
@@ -32,10 +30,8 @@ final class CallRules {
         IN_CALLERS_TERM,
         /** As {@link #IN_CALLERS_TERM}, but throws if that term is over, so that its work takes no later token. */
         IF_STILL_VALID,
-        /** The call runs if this instance leads. */
+        /** The call runs if this instance leads, after a wait while no leader is known. */
         IF_LEADING,
-        /** As {@link #IF_LEADING}, after a wait while no leader is known. */
-        IF_LEADING_NEXT,
         SKIP,
         /** Spring's own start of a bean is dropped, because only a term starts it. */
         IGNORE
@@ -43,18 +39,13 @@ final class CallRules {
 
     private CallRules() {}
 
-    static Verdict decide(Caller caller, Callee callee, boolean isGuarded) {
+    static Verdict decide(Caller caller, Callee callee) {
         return switch (caller) {
             case LASTS -> Verdict.IN_CALLERS_WORK;
             case HAS_TERM -> Verdict.IF_STILL_VALID;
             case CLEANS_UP -> Verdict.IN_CALLERS_TERM;
             case CLEANS_UP_LATE -> callee == Callee.LISTENER_OF_LOSS ? Verdict.IN_CALLERS_TERM : Verdict.SKIP;
-            case OUTLIVES, NOTHING -> {
-                if (callee == Callee.START) {
-                    yield Verdict.IGNORE;
-                }
-                yield isGuarded || caller == Caller.OUTLIVES ? Verdict.IF_LEADING_NEXT : Verdict.IF_LEADING;
-            }
+            case NOTHING -> callee == Callee.START ? Verdict.IGNORE : Verdict.IF_LEADING;
         };
     }
 }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.springframework.context.Lifecycle;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -42,26 +43,28 @@ record LeaderGate(
         Supplier<SessionGuard> sessions,
         boolean mustRun)
         implements Gate {
+    /** Marks the methods of controllers, whose skipped call would be answered with 200. */
+    private static final String REQUEST_MAPPING = "org.springframework.web.bind.annotation.Mapping";
+
     private static final CallerWarning WITHOUT_LEADER = new CallerWarning(
             LeaderGate.class,
             "guarded-call-skipped",
-            "no leader is known, so the call may be skipped on every instance",
-            "call it between the start and the shutdown; on a job's own threads, use SessionGuard.handOver");
+            "this instance is in no election, so the call may be skipped on every instance",
+            "call it between the startup and the shutdown");
 
     @Override
     public CompletableFuture<Optional<Admission>> admit(Terms terms, CallerTransactions transactions) {
         Optional<Lasting> lasting = terms.lastingIn(candidate.name());
         Optional<Term> term = termOf(terms, lasting);
         return CompletableFuture.completedFuture(
-                switch (CallRules.decide(caller(terms, lasting, term), callee(), annotation.guarded())) {
+                switch (CallRules.decide(caller(terms, lasting, term), callee())) {
                     case IN_CALLERS_WORK -> lasting.map(work -> Admission.ofCaller(work.term()));
                     case IF_STILL_VALID -> {
                         term.orElseThrow().requireValid(Duration.ZERO);
                         yield term.map(candidate::admitWithin);
                     }
                     case IN_CALLERS_TERM -> term.map(candidate::admitWithin);
-                    case IF_LEADING -> admitAnew(transactions, candidate::admit);
-                    case IF_LEADING_NEXT -> admitAnew(transactions, () -> candidate.admitGuarded(terms));
+                    case IF_LEADING -> admitAnew(transactions, () -> candidate.admit(terms));
                     case SKIP -> skip();
                     case IGNORE -> Optional.empty();
                 });
@@ -89,7 +92,7 @@ record LeaderGate(
         if (lasting.filter(work -> !work.isOutlived()).isPresent()) {
             return Caller.LASTS;
         } else if (term.isEmpty()) {
-            return lasting.isPresent() ? Caller.OUTLIVES : Caller.NOTHING;
+            return Caller.NOTHING;
         } else if (!terms.cleansUp()) {
             return Caller.HAS_TERM;
         }
@@ -108,14 +111,27 @@ record LeaderGate(
         return transactions
                 .again(candidate)
                 .or(() -> admit.get().map(first -> SharedAdmission.of(candidate, first, false)))
-                .or(this::skip);
+                .or(this::leaveToLeader);
+    }
+
+    /** A skipped call counts on another instance to do its work. */
+    private Optional<Admission> leaveToLeader() {
+        if (candidate.campaigns() && !candidate.knowsLeader()) {
+            throw new NotLeaderException(method, candidate.name());
+        }
+        Optional<Admission> skipped = skip();
+        if (!candidate.knowsLeader()) {
+            WITHOUT_LEADER.log("method=" + ClassUtils.getQualifiedMethodName(method));
+        }
+        return skipped;
     }
 
     private Optional<Admission> skip() {
-        if (mustRun || Calls.hasResult(method)) {
+        if (mustRun
+                || Calls.hasResult(method)
+                || MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+                        .isPresent(REQUEST_MAPPING)) {
             throw new NotLeaderException(method, candidate.name());
-        } else if (annotation.guarded() && !candidate.knowsLeader()) {
-            WITHOUT_LEADER.log("method=" + ClassUtils.getQualifiedMethodName(method));
         }
         return Optional.empty();
     }

@@ -119,6 +119,11 @@ public final class ApplicationCandidate {
         return !jobs.declared().isEmpty() || !beans.isEmpty();
     }
 
+    /** Whether this instance is in the election: from its startup until its shutdown, unless elections are off. */
+    public boolean campaigns() {
+        return nextLeader.campaigns();
+    }
+
     public boolean knowsLeader() {
         return nextLeader.isOtherKnown();
     }
@@ -151,21 +156,24 @@ public final class ApplicationCandidate {
     /**
      * Admits a call to the current term. The result is empty if this instance does not lead or admits no more calls.
      */
-    public Optional<Admission> admit() {
+    private Optional<Admission> admitNow() {
         return Optional.ofNullable(calls).flatMap(TermCalls::admit);
     }
 
     /**
-     * Admits a call that the guard protects, and that the only instance must not skip. It first waits for the
-     * {@link NextLeader} if none is known. If that wait fails, a task of lasting work goes on under its old term. A
-     * leader that hands over admits calls while it waits for lasting work, whose own threads may be making them.
+     * Admits a call, which the only instance must not skip. It first waits for the {@link NextLeader} if none is known.
+     * If that wait fails, a task of lasting work goes on under its old term. A leader that hands over admits calls
+     * while it waits for lasting work, whose own threads may be making them.
      */
-    public Optional<Admission> admitGuarded(Terms caller) {
-        nextLeader.await(() -> validTerm().isPresent());
-        return admit().or(() -> validTerm()
-                .filter(Lasting::existsIn)
-                .or(() -> caller.lastingIn(name).map(Lasting::term).filter(old -> !knowsLeader()))
-                .map(Admission::ofCaller));
+    public Optional<Admission> admit(Terms caller) {
+        nextLeader.await(
+                () -> Optional.ofNullable(calls).filter(TermCalls::isOpen).isPresent()
+                        || validTerm().filter(Lasting::existsIn).isPresent());
+        return admitNow()
+                .or(() -> validTerm()
+                        .filter(Lasting::existsIn)
+                        .or(() -> caller.lastingIn(name).map(Lasting::term).filter(old -> !knowsLeader()))
+                        .map(Admission::ofCaller));
     }
 
     private Optional<Term> validTerm() {

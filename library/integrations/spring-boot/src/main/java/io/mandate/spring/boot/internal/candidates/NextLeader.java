@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a guarded call wait while no leader is known, after the start or the loss of a term. The only instance would
+ * Lets a leader-only call wait while no leader is known, after the start or the loss of a term. The only instance would
  * otherwise skip calls, such as those of its runners and tests. Thread-safe.
  */
 final class NextLeader {
@@ -41,6 +41,10 @@ final class NextLeader {
     synchronized void campaignsIn(@Nullable Election joined) {
         election = joined;
         leadsHere(0);
+    }
+
+    boolean campaigns() {
+        return election != null;
     }
 
     /** Ends the present waits. */

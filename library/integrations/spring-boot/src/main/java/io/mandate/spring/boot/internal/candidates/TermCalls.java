@@ -24,9 +24,13 @@ final class TermCalls {
         return term;
     }
 
+    synchronized boolean isOpen() {
+        return !closed && !term.remaining().isZero();
+    }
+
     /** Admits and counts a call. The result is empty if this object is closed or the term has ended. */
     synchronized Optional<Admission> admit() {
-        if (closed || term.remaining().isZero()) {
+        if (!isOpen()) {
             return Optional.empty();
         }
         running++;

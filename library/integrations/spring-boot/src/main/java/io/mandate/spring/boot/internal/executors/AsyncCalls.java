@@ -1,12 +1,9 @@
 package io.mandate.spring.boot.internal.executors;
 
-import io.mandate.election.internal.run.RunContext;
-import io.mandate.election.internal.run.Terms;
 import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.jdbc.TaskSubmission;
-import io.mandate.spring.boot.internal.annotations.GuardedMethods;
 import io.mandate.spring.boot.internal.calls.Invocations;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -225,14 +222,7 @@ public final class AsyncCalls {
     }
 
     private static @Nullable Object handOver(MethodInvocation call) throws Throwable {
-        Terms terms = RunContext.current().terms();
-        // The method of a job may be asynchronous itself, and then lasts although its run has ended.
-        Callable<Object> work = terms.innermost().flatMap(terms::runIn).isPresent()
-                        && GuardedMethods.isJob(
-                                call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())))
-                ? () -> RunContext.current().with(terms).call(() -> Invocations.proceed(call))
-                : () -> Invocations.proceed(call);
-        HandedOverTask rest = new HandedOverTask(work, FrameworkJobs::handOver);
+        HandedOverTask rest = new HandedOverTask(() -> Invocations.proceed(call), FrameworkJobs::handOver);
         ((ProxyMethodInvocation) call).setUserAttribute(REST_OF_CALL, rest);
         AtomicBoolean outer = IS_DECORATED.get();
         AtomicBoolean isDecorated = new AtomicBoolean();

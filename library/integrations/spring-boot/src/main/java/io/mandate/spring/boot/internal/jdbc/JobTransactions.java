@@ -4,6 +4,7 @@ import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.Pieces;
+import io.mandate.election.spi.jdbc.JobTenant;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.internal.jpa.HibernateTenants;
 import java.lang.reflect.Method;
@@ -193,7 +194,7 @@ record JobTransactions(
     }
 
     @Override
-    public Object currentTenant() {
+    public JobTenant currentTenant() {
         return Tenants.current(dataSource, hibernate);
     }
 

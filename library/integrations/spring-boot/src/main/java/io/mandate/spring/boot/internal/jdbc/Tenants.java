@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.internal.jdbc;
 
+import io.mandate.election.spi.jdbc.JobTenant;
 import io.mandate.spring.boot.internal.jpa.HibernateTenants;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -53,9 +54,13 @@ final class Tenants {
         this.firstTarget = target(dataSource, routing -> routers.add(TenantSelector.of(routing, () -> keyOf(routing))));
     }
 
-    /** Returns what decides the tenant of a new transaction: the routing's target and the resolver's key. */
-    static Object current(DataSource dataSource, @Nullable HibernateTenants hibernate) {
-        return Arrays.asList(target(dataSource, routing -> {}), hibernate == null ? null : hibernate.current());
+    /** Returns the tenant of a new transaction. */
+    static JobTenant current(DataSource dataSource, @Nullable HibernateTenants hibernate) {
+        return new ChosenTenant(
+                dataSource,
+                target(dataSource, routing -> {}),
+                hibernate,
+                hibernate == null ? null : hibernate.current());
     }
 
     private static Method ofRouting(String name) {
@@ -89,7 +94,7 @@ final class Tenants {
     }
 
     /** Returns the data source to which the routing leads now, or null if there is none for the current keys. */
-    private static @Nullable DataSource target(DataSource dataSource, Consumer<AbstractRoutingDataSource> onTheWay) {
+    static @Nullable DataSource target(DataSource dataSource, Consumer<AbstractRoutingDataSource> onTheWay) {
         DataSource target = dataSource;
         try {
             for (var routing = routingIn(target); routing != null; routing = routingIn(target)) {

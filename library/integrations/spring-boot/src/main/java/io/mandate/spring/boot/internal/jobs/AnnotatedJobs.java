@@ -53,9 +53,12 @@ public record AnnotatedJobs(AnnotationTexts texts, JobDefaults defaults) {
     }
 
     private JobGuard transactionGuard(String name, Object bean, Method method, GuardedJob annotation) {
-        if (method.isAnnotationPresent(LeaderScheduled.class)) {
-            throw new IllegalArgumentException("@GuardedJob has the schedule, so remove @LeaderScheduled");
-        }
+        ExactlyOnceRules.require(
+                name,
+                bean,
+                method,
+                annotation,
+                texts.resolve(annotation.fixedDelay()).isBlank());
         JobGuards guards = defaults.guards();
         return new JobGuard.Transaction(
                 guards.of(name, bean, method, texts.resolve(annotation.transactionManager())),

@@ -87,7 +87,7 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
         job.enabled(properties.enabled()).lateTolerance(properties.lateTolerance());
         Optional.ofNullable(properties.timeLimit()).ifPresent(job::timeLimit);
         job.failureMessagesKept(properties.failureMessagesKept());
-        Optional.ofNullable(properties.partitionsAtOnce()).ifPresent(job::partitionsAtOnce);
+        job.partitionsAtOnce(properties.partitionsAtOnce());
         return properties.waitForReady() ? job.notBefore(ready) : job;
     }
 }

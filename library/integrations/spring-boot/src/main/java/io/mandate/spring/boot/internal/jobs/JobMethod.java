@@ -12,7 +12,7 @@ import io.mandate.spring.boot.internal.calls.JobResults;
 import io.mandate.spring.boot.internal.calls.ReactiveCalls;
 import io.mandate.spring.boot.internal.executors.AsyncCalls;
 import io.mandate.spring.boot.internal.jdbc.Escapes;
-import io.mandate.spring.boot.internal.shedlock.SchedulerLockFirst;
+import io.mandate.spring.boot.internal.shedlock.ProviderLocks;
 import io.micrometer.observation.ObservationRegistry;
 import jakarta.annotation.PostConstruct;
 import java.lang.annotation.Annotation;
@@ -51,7 +51,6 @@ final class JobMethod implements JobDefinition.Body {
     private final Method method;
     private final boolean suspends;
     private final RunObservations observations;
-    private final SchedulerLockFirst schedulerLock;
 
     /** @throws IllegalArgumentException if the method cannot be a job with this guard */
     JobMethod(Object bean, Method declared, JobGuard guard, ObservationRegistry registry) {
@@ -59,7 +58,7 @@ final class JobMethod implements JobDefinition.Body {
         this.method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         this.suspends = KotlinDetector.isSuspendingFunction(declared);
         this.observations = new RunObservations(registry, bean, declared);
-        this.schedulerLock = new SchedulerLockFirst(bean, method);
+
         ReflectionUtils.makeAccessible(method);
         requireSignature(guard instanceof JobGuard.Transaction);
         for (Class<? extends Annotation> other : OTHER_CALLERS) {
@@ -102,7 +101,7 @@ final class JobMethod implements JobDefinition.Body {
         if (Stream.of(method.getParameterTypes()).noneMatch(Set.of(JobPartition.class, Run.class)::contains)) {
             throw new IllegalArgumentException("each partition would do all the work, because the method does not know"
                     + " its share: give it a JobPartition parameter");
-        } else if (schedulerLock.exists()) {
+        } else if (ProviderLocks.intercepts(bean, method)) {
             throw new IllegalArgumentException("@SchedulerLock would skip all partitions except one: deploy the job"
                     + " without that annotation first, and then with partitions");
         }
@@ -113,10 +112,9 @@ final class JobMethod implements JobDefinition.Body {
         observations.observe(run, work);
     }
 
-    /** As {@link #observe}, for an exactly-once job, which takes its lock of ShedLock before its transaction. */
+    /** As {@link #observe}, for an exactly-once job, which has to know the threads of its parallel streams. */
     void observeInOwnPool(Run run, RunWork work) throws Exception {
-        RunWork locked = same -> schedulerLock.run(run, arguments(run, run), work);
-        FrameworkJobs.inOwnPool(same -> observe(run, locked)).run(run);
+        FrameworkJobs.inOwnPool(same -> observe(run, work)).run(run);
     }
 
     @Override

@@ -1,15 +1,20 @@
 package io.mandate.spring.boot.internal.jpa;
 
+import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.spi.FrameworkJobs;
 import jakarta.persistence.EntityManagerFactory;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.hibernate.Transaction;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
@@ -44,9 +49,11 @@ public final class HibernateTenants {
 
     private static final ThreadLocal<@Nullable Watch> WATCH = new ThreadLocal<>();
 
+    private final SessionFactory sessions;
     private final @Nullable Object resolver;
 
-    private HibernateTenants(@Nullable Object resolver) {
+    private HibernateTenants(SessionFactory sessions, @Nullable Object resolver) {
+        this.sessions = sessions;
         this.resolver = resolver;
     }
 
@@ -74,7 +81,7 @@ public final class HibernateTenants {
                 listen(registry, EventType.PRE_UPDATE);
             }
         }
-        return new HibernateTenants(resolver);
+        return new HibernateTenants(sessions, resolver);
     }
 
     /** Registers a listener as a dynamic proxy, which fits the listener interface of every Hibernate version. */
@@ -111,6 +118,21 @@ public final class HibernateTenants {
             return resolver == null ? null : ReflectionUtils.invokeMethod(RESOLVE, resolver);
         } catch (RuntimeException noTenant) {
             return null;
+        }
+    }
+
+    /** Runs work with the connection of a tenant's new transaction, whichever tenant the resolver names. */
+    public void inNewTransaction(Object tenant, GuardedAction<Connection> work) throws Exception {
+        try (Session session = sessions.withOptions().tenantIdentifier(tenant).openSession()) {
+            Transaction transaction = session.beginTransaction();
+            try {
+                work.run(session.doReturningWork(connection -> connection));
+                transaction.commit();
+            } finally {
+                if (transaction.isActive()) {
+                    transaction.rollback();
+                }
+            }
         }
     }
 

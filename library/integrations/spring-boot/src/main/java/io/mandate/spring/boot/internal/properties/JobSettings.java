@@ -31,7 +31,7 @@ import org.springframework.core.env.Environment;
  * @param transactionsMax How many runs of exactly-once jobs may have connections of one pool at once. By default this
  *     is the largest number below half of the pool, but at least 1, and more while none of them makes progress.
  * @param partitionsAtOnce The most runs of one job's partitions that work at once on this instance. Further runs wait
- *     in order. By default there is no limit.
+ *     in order, and a slow run gives up its place.
  * @param failureMessagesKept How long a job's history keeps the first line of an exception's message. With 0, it keeps
  *     only the exception's class.
  */
@@ -45,7 +45,7 @@ public record JobSettings(
         @DefaultValue("false") boolean guarded,
         @DefaultValue Set<String> unguardedDataSources,
         @Nullable Integer transactionsMax,
-        @Nullable Integer partitionsAtOnce,
+        @DefaultValue("4") int partitionsAtOnce,
         @DefaultValue("7d") Duration failureMessagesKept) {
     public static final String PREFIX = "mandate.jobs";
     public static final String GUARDED = PREFIX + ".guarded";

@@ -17,6 +17,7 @@ import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.internal.candidates.LeaderWork;
 import io.mandate.spring.boot.internal.candidates.TasksAtShutdown;
+import io.mandate.spring.boot.internal.executors.AsyncCalls;
 import io.mandate.spring.boot.internal.jdbc.Escapes;
 import io.mandate.spring.boot.internal.jobs.AnnotatedJobs;
 import io.mandate.spring.boot.internal.jobs.JobDefaults;
@@ -164,6 +165,9 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 addScheduled(name, type, method, annotation);
                 return;
             }
+            if (!annotation.name().isEmpty()) {
+                throw namesNoJob(ClassUtils.getQualifiedMethodName(method));
+            }
             interception.requireOfLeader(name, type, method);
             LeaderWork work = candidate(annotation.election()).work();
             if (isEssential(method)) {
@@ -228,7 +232,11 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         if (JobProcessor.isInstalled(beans)) {
             var _ = JobNames.beanOf(beans, name, type, method);
         }
-        if (JobProcessor.isBypassed(beans)) {
+        if (beans.containsSingleton(name) && AsyncCalls.isAsynchronous(beans.getBean(name), method)) {
+            throw new MandateConfigurationException(
+                    "With @Async, the runs of the job " + ClassUtils.getQualifiedMethodName(method) + " would overlap.",
+                    "Remove @Async from the method and its class. To run jobs side by side, set spring.task.scheduling.pool.size.");
+        } else if (JobProcessor.isBypassed(beans)) {
             throw Interception.ignored(
                     LeaderOnly.class,
                     method,
@@ -283,7 +291,9 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
 
     private void addBean(String name, Class<?> type, LeaderOnly annotation) {
         boolean isProxied = AnnotatedElementUtils.hasAnnotation(type, LeaderOnly.class);
-        if (AnnotatedElementUtils.hasAnnotation(type, Configuration.class)) {
+        if (!annotation.name().isEmpty()) {
+            throw namesNoJob("bean '" + name + "'");
+        } else if (AnnotatedElementUtils.hasAnnotation(type, Configuration.class)) {
             throw new MandateConfigurationException(
                     "@LeaderOnly does not apply to the beans of " + type.getName() + ".", "Annotate each of them.");
         }
@@ -305,6 +315,12 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
             // This dependency makes the candidate stop the bean before Spring does.
             beans.registerDependentBean(name, beans.getBeanNamesForType(ApplicationCandidates.class)[0]);
         }
+    }
+
+    private static MandateConfigurationException namesNoJob(String annotated) {
+        return new MandateConfigurationException(
+                "@LeaderOnly on " + annotated + " has a name, which only a method with @Scheduled can have.",
+                "Remove the name. An election is chosen by the attribute 'election'.");
     }
 
     private Object singleton(String name) {

@@ -2,6 +2,7 @@ package io.mandate.spring.boot.internal.scheduling;
 
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.LeaderOnly;
+import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
 import io.mandate.spring.boot.internal.annotations.GuardUse;
 import io.mandate.spring.boot.internal.annotations.JobNames;
 import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
@@ -154,7 +155,10 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
         String owner = factory == null
                 ? processed.name
                 : JobNames.beanOf(factory, processed.name, AopProxyUtils.ultimateTargetClass(bean), method);
-        String name = JobNames.of(owner, method.getName() + (number == 1 ? "" : "." + number));
+        String suffix = number == 1 ? "" : "." + number;
+        String name = annotation.name().isEmpty() || factory == null
+                ? JobNames.of(owner, method.getName() + suffix)
+                : new AnnotationTexts(factory).resolve(annotation.name()) + suffix;
         DeclaredTask task = new DeclaredTask(annotation.election(), name, bean, method, false);
         Set<ScheduledTask> before = getScheduledTasks();
         ScopedValue.where(Registrar.PROCESSING, task).run(() -> super.processScheduled(scheduled, method, bean));

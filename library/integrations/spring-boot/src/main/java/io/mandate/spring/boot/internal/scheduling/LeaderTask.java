@@ -44,7 +44,7 @@ record LeaderTask(DeclaredTask declared, ApplicationCandidate candidate, Session
             task.run();
             return;
         }
-        candidate.admitGuarded(caller).ifPresent(admission -> {
+        candidate.admit(caller).ifPresent(admission -> {
             try (var _ = admission.enter();
                     var _ = GuardStep.lasting(guard, admission.term(), Lasting.Kind.CALL)) {
                 task.run();

@@ -52,7 +52,6 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
     private static final Logger LOG = LoggerFactory.getLogger(GuardedSchedulerLocks.class);
 
     private static final String SHEDLOCKS_PROVIDERS = "net.javacrumbs.shedlock.provider.";
-    private static final String SHEDLOCKS_ADVISORS = "net.javacrumbs.shedlock.spring.aop";
 
     private static final CallerWarning OTHER_PROVIDER = new CallerWarning(
             GuardedSchedulerLocks.class,
@@ -132,12 +131,12 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
         if (bean instanceof Advised proxy && indexOf(proxy, GuardedSchedulerLocks::isGuard) >= 0) {
             lockedBeans.add(name);
             int transaction = indexOf(proxy, BeanFactoryTransactionAttributeSourceAdvisor.class::isInstance);
-            int lock = indexOf(proxy, GuardedSchedulerLocks::isLock);
+            int lock = indexOf(proxy, ProviderLocks::isOfShedLock);
             if (transaction >= 0 && lock > transaction) {
                 move(proxy, lock, transaction);
             }
             int guard = indexOf(proxy, GuardedSchedulerLocks::isGuard);
-            lock = indexOf(proxy, GuardedSchedulerLocks::isLock);
+            lock = indexOf(proxy, ProviderLocks::isOfShedLock);
             if (lock >= 0) {
                 move(proxy, guard, guard < lock ? lock : lock + 1);
             } else if (transaction >= 0 && guard > transaction) {
@@ -149,10 +148,6 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
 
     private static boolean isGuard(Advisor advisor) {
         return advisor instanceof DefaultPointcutAdvisor && advisor.getAdvice() instanceof Guarding;
-    }
-
-    private static boolean isLock(Advisor advisor) {
-        return advisor.getClass().getPackageName().equals(SHEDLOCKS_ADVISORS);
     }
 
     private static int indexOf(Advised proxy, Predicate<Advisor> wanted) {

@@ -8,6 +8,11 @@ import io.mandate.election.spi.retry.LogText;
 import io.mandate.shedlock.MandateLockProvider;
 import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -47,6 +52,21 @@ public final class ProviderLocks {
             "use @LeaderOnly(guarded = true), or run the work in SessionGuard.on().call(CurrentTerm.get(), …)");
 
     private ProviderLocks() {}
+
+    /** Whether ShedLock's advice is around a method of a bean. */
+    public static boolean intercepts(Object bean, Method method) {
+        return bean instanceof Advised proxy
+                && Stream.of(proxy.getAdvisors())
+                        .anyMatch(each -> isOfShedLock(each)
+                                && each instanceof PointcutAdvisor lock
+                                && lock.getPointcut()
+                                        .getMethodMatcher()
+                                        .matches(method, AopUtils.getTargetClass(bean)));
+    }
+
+    static boolean isOfShedLock(Advisor advisor) {
+        return advisor.getClass().getPackageName().equals("net.javacrumbs.shedlock.spring.aop");
+    }
 
     /** Returns the term of the lock that this thread has taken from Mandate's provider for ShedLock. */
     public static Optional<Term> termOfLock() {
