@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code JobChecks} holds a job with {@code guarded = true} to the promise of that guard, and to no other. */
+/** {@code JobChecks} holds a session-guarded job to the promise of that guard, and to no other. */
 @Tag("slow")
 @Timeout(600)
 class CheckOfJobsAsTheyAreTest {

@@ -58,25 +58,25 @@ public class ScheduledJobs {
     String holds;
 
     @Scheduled(cron = EACH_SECOND)
-    @LeaderOnly(guarded = true)
+    @LeaderOnly
     void bill() {
         work("bill");
     }
 
     @Scheduled(cron = EACH_SECOND)
-    @LeaderOnly(guarded = true)
+    @LeaderOnly
     void remind() {
         work("remind");
     }
 
     @Scheduled(fixedRate = RATE_MILLIS)
-    @LeaderOnly(guarded = true)
+    @LeaderOnly
     void rate() {
         work("rate");
     }
 
     @Scheduled(fixedDelay = DELAY_MILLIS)
-    @LeaderOnly(guarded = true)
+    @LeaderOnly
     void delay() {
         work("delay");
     }
@@ -117,7 +117,7 @@ public class ScheduledJobs {
         String version;
 
         @Scheduled(cron = EACH_SECOND)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void report() {
             jobs.work(version);
         }

@@ -45,7 +45,7 @@ class ScheduledJobsInTestsTest {
         JdbcTemplate jdbc;
 
         @Scheduled(cron = "${mails:* * * * * *}")
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void send() {
             jdbc.update("INSERT INTO mail VALUES (1)");
             runs.incrementAndGet();

@@ -162,7 +162,7 @@ final class Shop implements AutoCloseable {
             body.accept(AT_ONCE);
         }
 
-        @LeaderScheduled(name = "as-it-is", cron = "@daily", guarded = true)
+        @LeaderScheduled(name = "as-it-is", cron = "@daily")
         void asItIs() {
             body.accept(AT_ONCE);
         }

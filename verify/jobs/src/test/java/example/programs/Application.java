@@ -84,7 +84,7 @@ class Application {
     }
 
     static class GuardedJob extends Job {
-        @LeaderScheduled(fixedDelay = "100ms", guarded = true)
+        @LeaderScheduled(fixedDelay = "100ms")
         void run() {
             runQueued();
         }

@@ -124,7 +124,6 @@ class RefreshTest {
                         refresh(context, "billing.days=" + (days + 30));
                         context.getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class)
                                 .refreshAll();
-                        var _ = context.getBean("billing").toString();
                     }
                     assertThat(RUNS).allMatch(run -> run.startsWith("billing.bill "));
                 });

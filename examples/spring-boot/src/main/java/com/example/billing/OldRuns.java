@@ -16,7 +16,7 @@ class OldRuns {
     }
 
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.HOURS)
-    @LeaderOnly(guarded = true)
+    @LeaderOnly
     void delete() {
         database.sql("DELETE FROM billing_run WHERE slot < now() - interval '10 years'")
                 .update();

@@ -531,6 +531,25 @@ class TriggeredJobTest {
     }
 
     @Test
+    void aSlotThatHasPassedUnderALeaderWithoutTheJobDoesNotRun() {
+        Election first = cron("first", 10);
+        fleet.runUntil(15);
+        Election rolledBack = fleet.join("rolled-back");
+        rolledBack
+                .schedule(Schedule.fixedRate(Duration.ofDays(1)))
+                .name("other")
+                .start((term, slot) -> {});
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(41);
+        cron("forward", 10);
+        fleet.runUntil(43);
+        fleet.soon(rolledBack.closeAsync());
+        fleet.runUntil(55);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(10L, 50L);
+    }
+
+    @Test
     void aSuccessorDoesNotRepeatADate() {
         Own mailing = onceIn(10);
         Election first = deploy("first", mailing);

@@ -109,6 +109,19 @@ public final class SessionGuard {
     }
 
     /**
+     * Makes sure that a database has the guard's tables, so that their lack does not fail each run. It creates them if
+     * this guard may. A replica, and a database that does not answer, pass.
+     *
+     * @throws GuardException with the remedies, if the tables are missing
+     */
+    public void requireTables(WatchedDataSource dataSource) {
+        SessionFence.lackOfTables(dataSource.unwatched()::getConnection, settings)
+                .ifPresent(lack -> {
+                    throw new GuardException(String.valueOf(lack.getMessage()), lack);
+                });
+    }
+
+    /**
      * Returns a guard whose tables are in this {@linkplain io.mandate.election.guard.jdbc.JdbcGuardBuilder#schema
      * schema} of every database. By default they are in the schema that a connection has at its first statement.
      */

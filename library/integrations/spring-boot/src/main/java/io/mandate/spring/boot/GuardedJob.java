@@ -14,7 +14,7 @@ import org.springframework.core.annotation.AliasFor;
  * {@code @Transactional} around a scheduled method. By default, a run that a crash has cut off is repeated, and a run
  * that throws is retried for up to one period, after which its slot is given up. The transaction and the repetition can
  * both change what existing code does; to keep a job's own transactions, make it session-guarded with
- * {@link LeaderOnly#guarded}.
+ * {@link LeaderOnly}.
  *
  * <p>The method is a {@code void} method of a singleton bean, and has exactly one of {@link #cron}, {@link #fixedRate}
  * and {@link #fixedDelay}. It runs in one transaction, which any exception rolls back. If it has a parameter of type

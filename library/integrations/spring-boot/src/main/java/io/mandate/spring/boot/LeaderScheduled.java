@@ -12,8 +12,8 @@ import org.springframework.aot.hint.annotation.Reflective;
 /**
  * Runs a method of a singleton bean on a schedule, only on the leader. Each slot (a time at which a run is due) is
  * claimed in the store before the run, so a new leader does not repeat a completed run. See
- * {@link io.mandate.election.LeaderSchedule} for the guarantees. For a job that writes to a database, set
- * {@link #guarded}, or use {@link GuardedJob} if its work must count exactly once.
+ * {@link io.mandate.election.LeaderSchedule} for the guarantees. Its writes to SQL databases are {@linkplain #guarded
+ * guarded}. Use {@link GuardedJob} if its work must count exactly once.
  *
  * <p>Set exactly one of {@link #cron}, {@link #fixedRate} and {@link #fixedDelay}. All string attributes may contain
  * placeholders and SpEL. Write durations as {@code 90s}, {@code 1h30m} or {@code PT90S}.
@@ -87,12 +87,12 @@ public @interface LeaderScheduled {
     /**
      * Whether a replaced leader is kept from committing to the application's SQL databases. While the leader leads, the
      * job does exactly what it does without the guard: it gets no transaction, no retry and no refusal. The guard
-     * covers the tasks that the job gives to Spring's executor beans and to {@code @Async} methods. The property
-     * {@code mandate.jobs.guarded} turns it on for all jobs.
+     * covers the tasks that the job gives to Spring's executor beans and to {@code @Async} methods. It has no effect in
+     * an application without a {@code DataSource} bean.
      *
      * @see io.mandate.election.job.SessionGuard
      */
-    boolean guarded() default false;
+    boolean guarded() default true;
 
     /** The policy for slots that passed without a leader, or whose run was cut off. By default they are skipped. */
     MissedRuns missedRuns() default MissedRuns.SKIP;

@@ -44,7 +44,7 @@ import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.stereotype.Component;
 
-/** An application with {@code @LeaderOnly(guarded = true)} behaves as without it in all that is not its job. */
+/** An application with {@code @LeaderOnly} behaves as without it in all that is not its job. */
 @ExtendWith(OutputCaptureExtension.class)
 class AddedLineTest extends ScheduledJobsFixture {
     @Component("tick")
@@ -54,7 +54,7 @@ class AddedLineTest extends ScheduledJobsFixture {
 
         @Override
         @Scheduled(initialDelay = 0)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         public void tick() {
             steps.done.add("tick " + SessionGuard.isActive());
         }
@@ -145,7 +145,7 @@ class AddedLineTest extends ScheduledJobsFixture {
     @Scope("prototype")
     static class Mailbox {
         @Scheduled(cron = "@daily")
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void fetch() {}
     }
 
@@ -172,7 +172,7 @@ class AddedLineTest extends ScheduledJobsFixture {
         private int runs;
 
         @Scheduled(cron = "@daily")
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void load() {
             runs++;
         }
@@ -186,7 +186,7 @@ class AddedLineTest extends ScheduledJobsFixture {
         private int runs;
 
         @Scheduled(cron = "@daily")
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void load() {
             runs++;
         }
@@ -260,7 +260,7 @@ class AddedLineTest extends ScheduledJobsFixture {
         }
 
         @Scheduled(cron = "@daily")
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void purge() {}
     }
 
@@ -290,7 +290,7 @@ class AddedLineTest extends ScheduledJobsFixture {
         ThreadPoolTaskScheduler scheduler;
 
         @Scheduled(initialDelay = 0)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void run() {
             Runnable task = () -> steps.done.add("guarded " + SessionGuard.isActive());
             scheduler.execute(task);
@@ -387,7 +387,7 @@ class AddedLineTest extends ScheduledJobsFixture {
     @Component("export")
     static class Export {
         @Scheduled(initialDelay = 0)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void run() throws IOException {
             throw new IOException("the share is not mounted");
         }

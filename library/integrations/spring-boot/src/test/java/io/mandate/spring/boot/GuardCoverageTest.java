@@ -43,7 +43,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -101,26 +100,6 @@ class GuardCoverageTest {
         assertThat(log).contains("lock-in-transaction-not-guarded election=shedlock/inside");
     }
 
-    static class PlainSchedule {
-        @Scheduled(cron = "@daily")
-        @LeaderOnly
-        public void archive() {}
-
-        @LeaderOnly
-        public void onRequest() {}
-    }
-
-    @Test
-    void aScheduledMethodOfTheLeaderIsLoggedIfThePropertySeemsToCoverIt(CapturedOutput log) {
-        instances.start("", Database.class, PlainSchedule.class);
-        assertThat(log).doesNotContain("scheduled-method-not-guarded");
-
-        instances.start(GUARDED, Database.class, PlainSchedule.class);
-        assertThat(log)
-                .contains("scheduled-method-not-guarded method=" + PlainSchedule.class.getName() + ".archive")
-                .doesNotContain("onRequest");
-    }
-
     static class Importer {
         final ExecutorService threads = ForkJoinPool.commonPool();
     }
@@ -130,7 +109,7 @@ class GuardCoverageTest {
     }
 
     record Import(Importer importer) {
-        @LeaderScheduled(cron = "@daily", guarded = true)
+        @LeaderScheduled(cron = "@daily")
         void run() {}
     }
 
@@ -140,7 +119,7 @@ class GuardCoverageTest {
             this(bean, new ThreadPoolTaskExecutor());
         }
 
-        @LeaderScheduled(cron = "@daily", guarded = true)
+        @LeaderScheduled(cron = "@daily")
         void run() {}
     }
 
@@ -165,7 +144,8 @@ class GuardCoverageTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theActuatorShowsWhatTheLastRunHasUsed(boolean usesDatabase) {
-        ApplicationContext app = instances.start(ENDPOINT, Database.class, Annotated.class, Daily.class);
+        ApplicationContext app =
+                instances.start(ENDPOINT, Database.class, Annotated.class, JobsAsTheyAreTest.OptedOut.class);
         MandateEndpoint endpoint = app.getBean(MandateEndpoint.class);
         assertThat(endpoint.elections().toString()).contains("guard={form=session}", "guard={form=none}");
 

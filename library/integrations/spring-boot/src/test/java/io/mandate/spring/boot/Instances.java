@@ -37,7 +37,9 @@ final class Instances implements AutoCloseable {
 
     ConfigurableApplicationContext start(String properties, Class<?>... beans) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-        TestPropertyValues.of(("spring.application.name=shop " + properties).split(" "))
+        TestPropertyValues.of(
+                        ("spring.application.name=shop mandate.candidate=instance-" + started.size() + " " + properties)
+                                .split(" "))
                 .applyTo(context);
         context.registerBean(PausableStore.class, () -> new PausableStore(store.connect()));
         Stream.of(beans).forEach(context::register);

@@ -107,7 +107,7 @@ class InvisibleProxyTest {
     }
 
     static class PlainJob {
-        @LeaderScheduled(fixedDelay = "1d", initialDelay = "1d")
+        @LeaderScheduled(fixedDelay = "1d", initialDelay = "1d", guarded = false)
         void bill() {}
     }
 

@@ -121,14 +121,14 @@ class JobsAsTheyAreTest {
     }
 
     static class Plain extends Job {
-        @LeaderScheduled(fixedDelay = "1d", initialDelay = "0s")
+        @LeaderScheduled(fixedDelay = "1d", initialDelay = "0s", guarded = false)
         void run(Term term) {
             runBody(term);
         }
     }
 
     static class Annotated extends Job {
-        @LeaderScheduled(fixedDelay = "1d", initialDelay = "0s", guarded = true)
+        @LeaderScheduled(fixedDelay = "1d", initialDelay = "0s")
         void run(Term term) {
             runBody(term);
         }
@@ -158,10 +158,10 @@ class JobsAsTheyAreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, false, before after", "false, true, before", "true, false, before"})
-    void theAttributeOrThePropertyTurnsTheGuardOn(boolean isAnnotated, boolean property, String written) {
+    @CsvSource({"false, true, before after", "true, true, before", "true, false, before"})
+    void onlyTheAttributeTurnsTheGuardOff(boolean isGuarded, boolean property, String written) {
         ApplicationContext app = instances.start(
-                "mandate.jobs.guarded=" + property, Database.class, isAnnotated ? Annotated.class : Plain.class);
+                "mandate.jobs.guarded=" + property, Database.class, isGuarded ? Annotated.class : Plain.class);
         Job job = app.getBean(Job.class);
 
         job.body.complete(term -> writeAroundSuccessor(app, term, Runnable::run));
@@ -466,6 +466,25 @@ class JobsAsTheyAreTest {
         void run() {}
     }
 
+    static class OptedOut {
+        @LeaderScheduled(cron = "@daily", guarded = false)
+        void run() {}
+    }
+
+    static class SharedObject {
+        private final DataSource database = new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID());
+
+        @Bean
+        DataSource dataSource() {
+            return database;
+        }
+
+        @Bean
+        JdbcTransactionManager transactions() {
+            return new JdbcTransactionManager(database);
+        }
+    }
+
     static class Once {
         @GuardedJob(name = "bill", cron = "@daily")
         void run(Instant slot) {}
@@ -478,6 +497,7 @@ class JobsAsTheyAreTest {
         assertThatThrownBy(() -> withShedLock(GUARDED, Warehouse.class)).hasMessageContaining("'warehouse'");
 
         instances.start(GUARDED, Database.class, Warehouse.class, Once.class);
+        instances.start(GUARDED, Database.class, Warehouse.class, OptedOut.class);
         instances.start(
                 GUARDED + " mandate.jobs.unguarded-data-sources=warehouse",
                 Database.class,
@@ -486,8 +506,12 @@ class JobsAsTheyAreTest {
     }
 
     @Test
-    void aGuardWithNothingToGuardStopsTheStart() {
-        assertThatThrownBy(() -> instances.start(GUARDED, Daily.class)).hasMessageContaining("no DataSource bean");
+    void aGuardThatCannotWorkStopsTheStartUnlessThereIsNoDatabase() {
+        assertThat(instances.start("", Daily.class).isActive()).isTrue();
+        assertThatThrownBy(() -> instances.start("mandate.guard.create-tables=false", Database.class, Daily.class))
+                .hasMessageContainingAll("mandate_fence", "Create the guard's tables");
+        assertThatThrownBy(() -> instances.start("", SharedObject.class, Daily.class))
+                .hasMessageContaining("Inject the DataSource bean");
         assertThatThrownBy(() -> instances.start(
                         GUARDED + " mandate.jobs.unguarded-data-sources=pol", Database.class, Daily.class))
                 .hasMessageContainingAll("[pol]", "[pool]");

@@ -45,7 +45,7 @@ class LastingRunsTest extends ScheduledJobsFixture {
         TransactionTemplate transactions;
 
         @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void run() {
             transactions.executeWithoutResult(open -> {
                 invoices.issue("before");
@@ -114,7 +114,7 @@ class LastingRunsTest extends ScheduledJobsFixture {
         Mailer mailer;
 
         @Scheduled(initialDelay = 0)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void run() {
             steps.run();
             mailer.sendLater().join();
@@ -140,7 +140,7 @@ class LastingRunsTest extends ScheduledJobsFixture {
         Steps steps;
 
         @Scheduled(fixedRate = 1, timeUnit = TimeUnit.DAYS)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         Mono<Void> run() {
             steps.done.add("began");
             return Mono.fromFuture(steps.end, true).then(Mono.error(new IllegalStateException("the feed is empty")));
@@ -186,7 +186,7 @@ class LastingRunsTest extends ScheduledJobsFixture {
         @Autowired
         JdbcTemplate jdbc;
 
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void bill(String item) {
             jdbc.update("INSERT INTO invoice VALUES (?)", item);
             steps.done.add(item);
@@ -202,7 +202,7 @@ class LastingRunsTest extends ScheduledJobsFixture {
         Items items;
 
         @Scheduled(initialDelay = 0)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void run() throws Exception {
             steps.run();
             onOwnThread(SessionGuard.handOver(Executors.callable(() -> items.bill("handed over"))))
@@ -261,7 +261,7 @@ class LastingRunsTest extends ScheduledJobsFixture {
         Mailer mailer;
 
         @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void run() {
             var _ = onOwnThread(SessionGuard.handOver(Executors.callable(() -> {
                 steps.run();
@@ -307,7 +307,7 @@ class LastingRunsTest extends ScheduledJobsFixture {
         }
 
         @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void run() {
             followUp.complete(SessionGuard.handOver(
                     () -> jdbc.update("INSERT INTO invoice VALUES ('follow-up')"),
@@ -336,7 +336,7 @@ class LastingRunsTest extends ScheduledJobsFixture {
         @Autowired
         Items items;
 
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void press() {
             steps.run();
             items.bill("nested");

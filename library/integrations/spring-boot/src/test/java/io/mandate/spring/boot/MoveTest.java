@@ -125,7 +125,8 @@ class MoveTest {
                 .and(properties.split(" "))
                 .applyTo(context);
         context.registerBean(DataSource.class, () -> database);
-        context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database));
+        context.registerBean(
+                JdbcTransactionManager.class, () -> new JdbcTransactionManager(context.getBean(DataSource.class)));
         context.register(Billing.class, AopAutoConfiguration.class, MandateAutoConfiguration.class);
         Stream.of(beans).forEach(context::register);
         context.refresh();

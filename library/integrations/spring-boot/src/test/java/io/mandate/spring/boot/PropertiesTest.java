@@ -191,7 +191,7 @@ class PropertiesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"guarded, true", "unguarded-data-sources, audit"})
+    @CsvSource({"guarded, false", "unguarded-data-sources, audit"})
     void aSettingOfJobsIsLoggedIfItIsOutsideTheEnvironment(String setting, String value, CapturedOutput log) {
         String name = "mandate.jobs." + setting;
         application

@@ -111,7 +111,7 @@ abstract class ScheduledJobsFixture {
         @Autowired
         JdbcTemplate jdbc;
 
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         public boolean issue(String name) {
             jdbc.update("INSERT INTO invoice VALUES (?)", name);
             return SessionGuard.isActive();
@@ -132,13 +132,13 @@ abstract class ScheduledJobsFixture {
         Steps steps;
 
         @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void busy() {
             steps.run();
         }
 
         @Scheduled(cron = "0 0 0 31 2 *")
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void asked() {
             steps.done.add("asked");
         }

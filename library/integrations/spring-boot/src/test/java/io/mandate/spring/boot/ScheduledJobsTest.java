@@ -95,7 +95,7 @@ class ScheduledJobsTest extends ScheduledJobsFixture {
 
         @Scheduled(initialDelay = 0)
         @Scheduled(fixedRate = 1)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         @SuppressWarnings("UnusedMethod")
         private void run() {
             steps.done.add(MDC.get("mandate.job") + " " + SessionGuard.isActive());
@@ -125,7 +125,7 @@ class ScheduledJobsTest extends ScheduledJobsFixture {
         Steps steps;
 
         @Scheduled(initialDelay = 0)
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void run() {
             steps.done.add("ran");
         }
@@ -322,12 +322,12 @@ class ScheduledJobsTest extends ScheduledJobsFixture {
     @EnableScheduling
     static class OnlyCron {
         @Scheduled(cron = "@daily")
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void run() {}
     }
 
     @Test
-    void anApplicationWithoutTheAttributeKeepsSpringsBeans() {
+    void anApplicationWithoutAJobKeepsSpringsBeans() {
         ApplicationContext app = start("");
 
         assertThat(app.getBean(ScheduledAnnotationBeanPostProcessor.class))
@@ -339,7 +339,7 @@ class ScheduledJobsTest extends ScheduledJobsFixture {
 
     static class Subclass extends Superclass {
         @Scheduled(cron = "@daily")
-        @LeaderOnly(guarded = true)
+        @LeaderOnly
         void work() {}
     }
 
@@ -353,7 +353,32 @@ class ScheduledJobsTest extends ScheduledJobsFixture {
     @Test
     void aJobThatCouldNotBeGuardedStopsTheStart() {
         assertThatThrownBy(() -> start("", BehindSuperclass.class)).hasMessageContaining("@Bean method");
-        assertThatThrownBy(() -> instances.start("", Scheduling.class, Steps.class, Pair.class))
-                .hasMessageContaining("there is no DataSource bean");
+    }
+
+    static class WithoutGuard {
+        @Autowired
+        Steps steps;
+
+        @Scheduled(initialDelay = 0)
+        @LeaderOnly(name = "plain", guarded = false)
+        void run() {
+            steps.done.add("guarded " + SessionGuard.isActive());
+        }
+    }
+
+    @Test
+    void aJobWithoutTheGuardIsStillAJobAndLeavesTheDataSourceAlone() {
+        ApplicationContext app = start("", WithoutGuard.class);
+
+        awaitRuns(jobs(app), "plain", 1);
+        assertThat(app.getBean(Steps.class).done).containsExactly("guarded false");
+        assertThat(app.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class);
+    }
+
+    @Test
+    void aJobRunsInAnApplicationWithoutADatabase() {
+        ApplicationContext app = instances.start("", Scheduling.class, Steps.class, Pair.class);
+
+        eventually("a job has run", () -> !app.getBean(Steps.class).done.isEmpty());
     }
 }

@@ -8,7 +8,7 @@ import org.springframework.scheduling.annotation.Scheduled
 
 class KotlinJob {
     @Scheduled(fixedDelayString = "P1D")
-    @LeaderOnly(guarded = true)
+    @LeaderOnly
     fun run() = check(SessionGuard.isActive())
 }
 
@@ -17,7 +17,7 @@ open class KotlinSuspendingJob(
     private val wait: Runnable,
 ) {
     @Scheduled(fixedRateString = "P1D")
-    @LeaderOnly(guarded = true)
+    @LeaderOnly
     open suspend fun run() {
         withContext(Dispatchers.IO) {
             check(SessionGuard.isActive()) { "the guard has stayed behind" }

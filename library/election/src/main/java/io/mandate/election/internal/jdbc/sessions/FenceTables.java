@@ -8,11 +8,13 @@ import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer;
 import io.mandate.election.internal.jdbc.fence.tables.TableCheck;
 import io.mandate.election.internal.jdbc.fence.tables.TableCreation;
 import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.sql.Transaction;
 import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
 
@@ -40,6 +42,30 @@ final class FenceTables {
             if (table.dialect() == Dialect.POSTGRESQL) {
                 PostgresServer.of(connection, table.timeout()).noteRoute(table, transaction);
             }
+        }
+    }
+
+    /**
+     * As {@link SessionFence#lackOfTables}. A login that may not read tables that exist can still serve jobs that read.
+     */
+    static Optional<SQLException> lack(Connection idle, GuardSchema home, SessionFence.Settings settings)
+            throws SQLException {
+        try {
+            var _ = Sql.of("SELECT 1 FROM " + home.table(idle, FenceTable.NAME) + " WHERE 1 = 0")
+                    .rows(idle, settings.timeout(), row -> true);
+            return Optional.empty();
+        } catch (SQLException failure) {
+            if (!SqlFailures.isMissingTable(failure)) {
+                throw failure;
+            } else if (!settings.createsTables()) {
+                return Optional.of(withRemedy(failure));
+            }
+        }
+        try {
+            new TableCreation(lending(idle), home).run();
+            return Optional.empty();
+        } catch (SQLException failure) {
+            return areOutOfReach(idle, failure) ? Optional.of(withRemedy(failure)) : Optional.empty();
         }
     }
 

@@ -24,6 +24,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +119,18 @@ public final class SessionFence {
             }
         } catch (SQLFeatureNotSupportedException reason) {
             throw unfit(reason);
+        }
+    }
+
+    /** Returns why a primary lacks the guard's tables, after an attempt to create them if the settings allow that. */
+    public static Optional<SQLException> lackOfTables(Connections connections, Settings settings) {
+        try (Connection connection = connections.open();
+                AutoCommit idle = AutoCommit.on(connection)) {
+            return OwnSessions.isReplica(idle.connection())
+                    ? Optional.empty()
+                    : FenceTables.lack(connection, new GuardSchema(settings.schema()), settings);
+        } catch (SQLException | RuntimeException foundAtFirstUse) {
+            return Optional.empty();
         }
     }
 

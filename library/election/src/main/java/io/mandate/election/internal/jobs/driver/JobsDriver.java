@@ -405,7 +405,10 @@ final class JobsDriver {
 
     private void plan(JobsEffect.Plan effect) {
         planner(effect.job())
-                .plan(effect.record(), plan -> driver.on(new JobsEvent.Planned(effect.job(), effect.attempt(), plan)));
+                .plan(
+                        effect.record(),
+                        effect.formerToken(),
+                        plan -> driver.on(new JobsEvent.Planned(effect.job(), effect.attempt(), plan)));
     }
 
     private SlotPlanner planner(String job) {

@@ -48,7 +48,7 @@ public sealed interface JobsEffect {
     record Replaced(String job, long token) implements JobsEffect {}
 
     /** Ask the job's trigger for the next slot. */
-    record Plan(String job, long attempt, JobRecord record) implements JobsEffect {}
+    record Plan(String job, long attempt, JobRecord record, long formerToken) implements JobsEffect {}
 
     /** Tell the log and the monitors. */
     record Report(String job, Consumer<JobLog> line) implements JobsEffect {}

@@ -154,7 +154,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         reportIfAhead(job.progress().through(), at);
         if (rules.needsTrigger(job, records.hasPlanned, at)) {
             Planning planning = new Planning(step.nextAttempt());
-            step.add(new JobsEffect.Plan(spec.name(), planning.attempt(), job));
+            step.add(new JobsEffect.Plan(spec.name(), planning.attempt(), job, records.formerToken));
             return planning;
         }
         return follow(rules.step(job, at), at);

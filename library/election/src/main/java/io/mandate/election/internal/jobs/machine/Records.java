@@ -95,6 +95,9 @@ final class Records {
     /** Whether the present term has asked the job's trigger. */
     boolean hasPlanned;
 
+    /** The token of the term from which this candidate has last taken the job; 0 if no term had it. */
+    long formerToken;
+
     private final String name;
     private final boolean isPartition;
     private final JobRules rules;
@@ -245,6 +248,11 @@ final class Records {
         Optional<JobRecord.Holder> before = job().map(JobRecord::holder);
         boolean written = write.isIn(entry);
         complete(write.record);
+        if (written
+                && before.isPresent()
+                && before.get().token() != job().orElseThrow().holder().token()) {
+            formerToken = before.get().token();
+        }
         if (written && before.isPresent() && !hasScheduleOf(before.get())) {
             // Notify the followers: a follower with the former schedule must restore it if this candidate leaves.
             step.add(new JobsEffect.TouchListing(name));

@@ -36,6 +36,7 @@ public final class Arrival {
     private @Nullable Duration waited;
     private long firstToken;
     private @Nullable CompletableFuture<Boolean> wasAlone;
+    private @Nullable CompletableFuture<Optional<TermRecord>> predecessor;
 
     public Arrival(ElectionDriver election) {
         this.election = election;
@@ -64,6 +65,7 @@ public final class Arrival {
     }
 
     public void termBegan(long token) {
+        predecessor = null;
         if (firstToken == 0) {
             firstToken = token;
             waited = waitsSince == null ? null : Duration.ofNanos(loop.now().nanosSince(waitsSince));
@@ -75,7 +77,7 @@ public final class Arrival {
         if (waited != null && waited.compareTo(election.ttl().plus(EXPIRY_SLACK)) > 0) {
             return CompletableFuture.completedFuture(false);
         } else if (wasAlone == null) {
-            wasAlone = predecessor()
+            wasAlone = predecessorOf(firstToken)
                     .thenCompose(
                             term -> term.filter(open -> open.to().isEmpty()).isPresent()
                                     ? askAgain()
@@ -83,6 +85,21 @@ public final class Arrival {
                     .thenApply(term -> term.map(this::wasOverAtArrival).orElse(waited == null));
         }
         return wasAlone;
+    }
+
+    /**
+     * Completes with the time until which the former leader has led without a job, as after a rollback. Its version may
+     * have run the same work in another way. That is {@link Instant#MIN} if it has had the job.
+     *
+     * @param formerToken the term that has last had the job
+     */
+    CompletableFuture<Instant> ledWithoutJobUntil(long token, long formerToken, Instant taken) {
+        if (predecessor == null) {
+            predecessor = predecessorOf(token);
+        }
+        return predecessor.thenApply(term -> term.filter(later -> formerToken > 0 && later.token() > formerToken)
+                .map(without -> without.to().orElse(taken))
+                .orElse(Instant.MIN));
     }
 
     /** A leader can also leave between this candidate's start and its first look at the queue. */
@@ -93,11 +110,10 @@ public final class Arrival {
     private CompletableFuture<Optional<TermRecord>> askAgain() {
         CompletableFuture<Boolean> later = new CompletableFuture<>();
         loop.execute(() -> loop.schedule(RECORDING_NANOS, () -> later.complete(true)));
-        return later.thenCompose(due -> predecessor());
+        return later.thenCompose(due -> predecessorOf(firstToken));
     }
 
-    private CompletableFuture<Optional<TermRecord>> predecessor() {
-        long own = firstToken;
+    private CompletableFuture<Optional<TermRecord>> predecessorOf(long own) {
         return TermHistory.read(election.store(), election.options().name())
                 .thenApply(terms ->
                         terms.stream().filter(term -> term.token() < own).findFirst())

@@ -24,13 +24,14 @@ import java.util.stream.Stream;
  *   <li>A slot that was due while this instance was alive runs, however late. Further slots that are older than the
  *       late tolerance when a term begins do not run.
  *   <li>A leader that follows another one runs each of the fixed times since then, until it is on time.
- *   <li>The slots of a pause do not run.
+ *   <li>The slots of a pause do not run, and neither do those of a leader that has lacked the job.
  *   <li>A trigger without a description may be another one than the record knows. It is asked as at a start if its slot
  *       is long past, or if it has none left and names a later date.
  * </ul>
  *
  * @param offSince when this instance closed the job before it started it again; {@link Instant#MAX} if it never did
  * @param started when the job was started on this instance
+ * @param ranElsewhere until when the former leader has led without the job; {@link Instant#MIN} if it has had it
  * @param taken when the present term has first asked
  * @param beginsAnew whether the candidate has found no other leader when it started the job, and the job has not run
  *     since
@@ -42,6 +43,7 @@ record NextSlot(
         Duration lateTolerance,
         Instant offSince,
         Instant started,
+        Instant ranElsewhere,
         Instant taken,
         boolean beginsAnew,
         boolean catchesUp,
@@ -64,10 +66,10 @@ record NextSlot(
         if (trigger.hasFixedTimes()) {
             boolean isOwed = !next.isBefore(started) && !hasRunInTerm(job);
             boolean wasOff = next.isAfter(offSince) && next.isBefore(started);
-            floor = beginsAnew || wasOff ? started : isOwed ? Instant.MIN : oldest;
+            floor = Times.later(ranElsewhere, beginsAnew || wasOff ? started : isOwed ? Instant.MIN : oldest);
         } else {
             floor = Instant.MIN;
-            next = Times.later(next, oldest);
+            next = Times.later(next, Times.later(oldest, ranElsewhere));
         }
         floor = Times.later(floor, resumed.orElse(floor));
         Instant first = next;

@@ -61,7 +61,7 @@ public final class SlotPlanner {
     }
 
     /** Gives the answer on the loop, which is empty if the trigger has thrown. */
-    public void plan(JobRecord job, Consumer<Optional<JobStep.Note>> answer) {
+    public void plan(JobRecord job, long formerToken, Consumer<Optional<JobStep.Note>> answer) {
         Scheduler loop = election.loop().scheduler();
         if (job.holder().token() != token) {
             isFirstTerm = token == 0;
@@ -82,11 +82,20 @@ public final class SlotPlanner {
                         .noneMatch(run -> !run.requested()
                                 && run.ended().orElse(run.began()).isAfter(started));
         (mayBeginAnew && !ledAtStart ? arrival.wasAlone() : CompletableFuture.completedFuture(mayBeginAnew))
-                .thenApplyAsync(
-                        anew -> {
+                .thenCombineAsync(
+                        arrival.ledWithoutJobUntil(token, formerToken, taken),
+                        (anew, ranElsewhere) -> {
                             catchesUp &= now().isBefore(taken.plus(policy.lateTolerance()));
                             return new NextSlot(
-                                    trigger, policy.lateTolerance(), offSince, started, taken, anew, catchesUp, hasRun);
+                                    trigger,
+                                    policy.lateTolerance(),
+                                    offSince,
+                                    started,
+                                    ranElsewhere,
+                                    taken,
+                                    anew,
+                                    catchesUp,
+                                    hasRun);
                         },
                         loop::execute)
                 .thenApplyAsync(

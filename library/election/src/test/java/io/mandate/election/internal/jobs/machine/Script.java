@@ -153,7 +153,7 @@ final class Script {
             case JobsEffect.Write write -> asked(write.job(), write.attempt(), () -> written(write));
             case JobsEffect.FindLeader find ->
                 asked(find.job(), find.attempt(), () -> new JobsEvent.LeaderFound(find.job(), find.attempt(), leader));
-            case JobsEffect.Plan(String job, long attempt, JobRecord record) -> {
+            case JobsEffect.Plan(String job, long attempt, JobRecord record, long _) -> {
                 JobRecord planned = record.with(
                         record.progress().withNext(Optional.of(schedule.next(now.wallTime(), now.wallTime()))));
                 asked(job, attempt, () -> new JobsEvent.Planned(job, attempt, Optional.of(JobStep.Note.of(planned))));

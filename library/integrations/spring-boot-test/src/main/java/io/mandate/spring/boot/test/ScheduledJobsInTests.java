@@ -27,7 +27,7 @@ final class ScheduledJobsInTests implements ContextCustomizerFactory {
             context.addBeanFactoryPostProcessor(beans -> {
                 if (beans.getBeanNamesForType(CachedContext.class, true, false).length == 0
                         && beans.getBeanNamesForType(ApplicationCandidates.class, true, false).length == 1
-                        && GuardUse.of(beans) == GuardUse.SPRINGS_SCHEDULES) {
+                        && GuardUse.hasJobsOfSpring(beans)) {
                     beans.registerSingleton(
                             "mandateCachedContext",
                             new CachedContext(() -> beans.getBean(ApplicationCandidates.class)));

@@ -16,6 +16,7 @@ import io.mandate.spring.boot.internal.jdbc.JobGuards;
 import io.mandate.spring.boot.internal.jdbc.PoolsBehindProxies;
 import io.mandate.spring.boot.internal.jdbc.SessionGuards;
 import io.mandate.spring.boot.internal.jdbc.WatchedDataSources;
+import io.mandate.spring.boot.internal.jobs.JobDefaults;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.internal.jpa.SessionAges;
 import io.mandate.spring.boot.internal.properties.CompositeDurations;
@@ -77,7 +78,6 @@ import org.springframework.util.function.SingletonSupplier;
 })
 public class MandateAutoConfiguration {
     private static final String THREADS = "mandate-task-";
-    private static final String JDBC = "org.springframework.jdbc.core.JdbcTemplate";
 
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
@@ -216,8 +216,8 @@ public class MandateAutoConfiguration {
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static LazyGuardUse mandateGuardUse(ConfigurableListableBeanFactory beans, Environment environment) {
-            return new LazyGuardUse(SingletonSupplier.of(
-                    () -> SessionGuarding.of(environment).guarded() ? GuardUse.OWN_SCHEDULES : GuardUse.of(beans)));
+            return new LazyGuardUse(SingletonSupplier.of(() ->
+                    guardsLocks(environment) && GuardUse.hasShedLock(beans) ? GuardUse.GUARDED : GuardUse.of(beans)));
         }
 
         @Bean
@@ -226,7 +226,10 @@ public class MandateAutoConfiguration {
                 ListableBeanFactory beans, Environment environment, LazyGuardUse use) {
             SessionGuarding guarding = SessionGuarding.of(environment);
             return new WatchedDataSources(
-                    beans, guarding, use.found(), guarding.guarded() ? ProviderLocks::warnOfLockInCode : () -> {});
+                    beans,
+                    guarding,
+                    use.found(),
+                    guardsLocks(environment) ? ProviderLocks::warnOfLockInCode : () -> {});
         }
 
         @Bean
@@ -244,7 +247,7 @@ public class MandateAutoConfiguration {
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static BeanPostProcessor mandateProviderLocks(Environment environment) {
-            return ProviderLocks.watcher(SessionGuarding.of(environment).guarded());
+            return ProviderLocks.watcher(guardsLocks(environment));
         }
 
         @Bean
@@ -260,6 +263,13 @@ public class MandateAutoConfiguration {
         static BeanPostProcessor mandateSessionAges() {
             return new SessionAges();
         }
+    }
+
+    /** The guard is off with {@code mandate.enabled=false}, because each start would issue the same tokens again. */
+    private static boolean guardsLocks(Environment environment) {
+        return ProviderLocks.HAS_PROVIDER
+                && SessionGuarding.of(environment).guarded()
+                && MandateProperties.isEnabled(environment);
     }
 
     /**
@@ -283,17 +293,16 @@ public class MandateAutoConfiguration {
             return new GuardedSchedulerLocks(beans, areGuarded(beans, environment));
         }
 
-        /**
-         * The guard is off with {@code mandate.enabled=false}, because each start would issue the same tokens again.
-         */
         private static boolean areGuarded(ConfigurableListableBeanFactory beans, Environment environment) {
-            boolean areGuarded = SessionGuarding.of(environment).guarded() && MandateProperties.isEnabled(environment);
-            if (areGuarded && !ClassUtils.isPresent(JDBC, beans.getBeanClassLoader())) {
+            boolean areGuarded = guardsLocks(environment) && JobDefaults.hasDatabase(beans);
+            boolean hasJdbc =
+                    ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", beans.getBeanClassLoader());
+            if (areGuarded && !hasJdbc && GuardUse.hasShedLock(beans)) {
                 throw new MandateConfigurationException(
-                        JobSettings.GUARDED + " protects SQL databases, and Spring JDBC is missing.",
-                        "Add spring-boot-starter-jdbc, or remove the property.");
+                        "The guard of ShedLock's locks needs Spring JDBC, which is missing.",
+                        "Add spring-boot-starter-jdbc, or set " + JobSettings.GUARDED + "=false.");
             }
-            return areGuarded;
+            return areGuarded && hasJdbc;
         }
     }
 

@@ -117,7 +117,7 @@ final class GeneratedApplication {
     String source(boolean isKept) {
         String members = String.join("\n    ", beans) + (isKept ? "\n    @Autowired LeaderTasks leader;" : "");
         return SOURCE.formatted(members, String.join("\n        ", tasks), String.join("\n        ", methods))
-                .replace("LINE", isKept ? "@LeaderOnly(guarded = true)" : "")
+                .replace("LINE", isKept ? "@LeaderOnly" : "")
                 .replaceAll("WRAPPED\\((\"\\w+\"), ", isKept ? "leader.guarded($1, " : "(");
     }
 

@@ -53,8 +53,8 @@ import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /**
  * Invariant J10: with one instance, a kept job behaves as it does with {@code @Scheduled} alone. Each seed generates an
- * application, which runs with and without {@code @LeaderOnly(guarded = true)}. All that does not depend on speed must
- * be equal. The test plays {@code -Dapplications} seeds, from {@code -Dseed} on:
+ * application, which runs with and without {@code @LeaderOnly}. All that does not depend on speed must be equal. The
+ * test plays {@code -Dapplications} seeds, from {@code -Dseed} on:
  *
  * <pre>./dev test GeneratedSchedulesTest -Dseed=47 -Dapplications=1</pre>
  */

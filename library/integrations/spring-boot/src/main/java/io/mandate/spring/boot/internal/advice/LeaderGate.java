@@ -32,7 +32,7 @@ import org.springframework.util.ClassUtils;
 /**
  * Admits the calls of one {@link LeaderOnly} method as the {@link CallRules} say.
  *
- * @param sessions gives the guard of a method with {@code guarded = true}
+ * @param sessions gives the session guard, if the application has a database
  * @param mustRun whether a call that is not admitted throws
  */
 record LeaderGate(
@@ -40,7 +40,7 @@ record LeaderGate(
         Class<?> type,
         LeaderOnly annotation,
         ApplicationCandidate candidate,
-        Supplier<SessionGuard> sessions,
+        Supplier<Optional<SessionGuard>> sessions,
         boolean mustRun)
         implements Gate {
     /** Marks the methods of controllers, whose skipped call would be answered with 200. */
@@ -72,7 +72,8 @@ record LeaderGate(
 
     @Override
     public ThreadScope guard(Term term) {
-        return annotation.guarded() ? GuardStep.forCall(sessions.get(), term, method) : ThreadScope.NONE;
+        Optional<SessionGuard> guard = annotation.guarded() ? sessions.get() : Optional.empty();
+        return guard.map(present -> GuardStep.forCall(present, term, method)).orElse(ThreadScope.NONE);
     }
 
     /** A partition of one of the election's jobs counts as the leader, except for beans that only the leader starts. */

@@ -15,6 +15,7 @@ import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.internal.properties.MethodProperties;
 import java.lang.reflect.Method;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -37,11 +38,11 @@ public final class LeaderOnlyAdvisor extends AdmissionAdvisor {
     private final Calls calls;
     private final Supplier<MethodProperties> properties;
 
-    private final Supplier<SessionGuard> sessions;
+    private final Supplier<Optional<SessionGuard>> sessions;
 
     public LeaderOnlyAdvisor(
             ObjectProvider<ApplicationCandidates> candidates,
-            Supplier<SessionGuard> sessions,
+            Supplier<Optional<SessionGuard>> sessions,
             ObjectProvider<MethodProperties> properties,
             AnnotationTexts texts,
             Calls calls) {

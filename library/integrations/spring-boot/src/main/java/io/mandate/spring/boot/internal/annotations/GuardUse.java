@@ -1,14 +1,14 @@
 package io.mandate.spring.boot.internal.annotations;
 
-import io.mandate.spring.boot.GuardedJob;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.LeaderTasks;
+import io.mandate.spring.boot.internal.shedlock.ProviderLocks;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
-import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +21,16 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * What the declared classes of an application's beans ask of the guards. It is found before the beans exist, because it
- * decides what the starter wraps. The constants are in the order of their needs.
+ * decides what the starter wraps.
  */
 public enum GuardUse {
     NONE,
     /** None that can be seen, but a {@code @Bean} method returns a type that may hide the class of a job. */
     UNKNOWN,
-    /** A {@code @GuardedJob}, or a {@code @LeaderScheduled} method with the session guard. */
-    OWN_SCHEDULES,
-    /** {@code @LeaderOnly(guarded = true)} or {@link LeaderTasks}, whose jobs stay with Spring's scheduler. */
-    SPRINGS_SCHEDULES;
+    /** A job or a leader-only method has a guard. */
+    GUARDED;
+
+    private static final String TASKS = LeaderTasks.class.getName();
 
     /** The framework's own classes. Its sample applications are in a package below them. */
     private static final Pattern OF_SPRING = Pattern.compile("org\\.springframework\\.(?!samples\\.)");
@@ -41,16 +41,36 @@ public enum GuardUse {
 
     /** Examines all beans, and creates none. */
     public static GuardUse of(ConfigurableListableBeanFactory beans) {
-        return ofDeclaredTypes(beans).or(mayHideJobs(beans) ? UNKNOWN : NONE);
+        if (declares(
+                beans,
+                (method, type) -> GuardedMethods.isGuarded(method, type) || hasGuardAndSchedule(method),
+                TASKS)) {
+            return GUARDED;
+        }
+        return mayHideJobs(beans) ? UNKNOWN : NONE;
     }
 
-    private static GuardUse ofDeclaredTypes(ConfigurableListableBeanFactory beans) {
+    /** Whether a bean has a job that stays with Spring's scheduler, with or without a guard. */
+    public static boolean hasJobsOfSpring(ConfigurableListableBeanFactory beans) {
+        return declares(beans, GuardedMethods::isJob, TASKS);
+    }
+
+    /** Whether a bean takes locks of ShedLock, by its annotation or in code. */
+    public static boolean hasShedLock(ConfigurableListableBeanFactory beans) {
+        return declares(
+                beans,
+                (method, type) -> AnnotatedElementUtils.isAnnotated(method, ProviderLocks.SCHEDULER_LOCK),
+                "net.javacrumbs.shedlock.core.");
+    }
+
+    /** Whether a bean has such a method, or a field or a parameter of such a type. */
+    private static boolean declares(
+            ConfigurableListableBeanFactory beans, BiPredicate<Method, Class<?>> wanted, String injected) {
         return Stream.of(beans.getBeanNamesForType(Object.class, true, false))
                 .flatMap(name -> Stream.ofNullable(typeOf(beans, name)))
                 .map(ClassUtils::getUserClass)
                 .filter(type -> !OF_SPRING.matcher(type.getName()).lookingAt())
-                .map(GuardUse::of)
-                .reduce(NONE, GuardUse::or);
+                .anyMatch(type -> declares(type, wanted, injected));
     }
 
     /** A bean that exists already may be a proxy of its interfaces, whose definition has the class behind it. */
@@ -82,39 +102,36 @@ public enum GuardUse {
         });
     }
 
+    /** The provider and its configuration have ShedLock's types, whether or not the application uses them. */
+    private static boolean isOfMandate(Class<?> type) {
+        return type.getName().startsWith("io.mandate.shedlock.") || isOfPlatform(type);
+    }
+
     private static boolean isOfPlatform(Class<?> type) {
         return OF_PLATFORM.matcher(type.getName()).lookingAt();
     }
 
-    private GuardUse or(GuardUse other) {
-        return compareTo(other) >= 0 ? this : other;
-    }
-
-    private static GuardUse of(Class<?> type) {
+    private static boolean declares(Class<?> type, BiPredicate<Method, Class<?>> wanted, String injected) {
         try {
-            List<Method> methods = List.of(ReflectionUtils.getAllDeclaredMethods(type));
-            if (methods.stream().anyMatch(method -> GuardedMethods.isGuarded(method, type))
+            return Stream.of(ReflectionUtils.getAllDeclaredMethods(type)).anyMatch(method -> wanted.test(method, type))
                     || Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
-                            .anyMatch(GuardUse::injectsTasks)) {
-                return SPRINGS_SCHEDULES;
-            }
-            return methods.stream().anyMatch(GuardUse::hasGuardAndSchedule) ? OWN_SCHEDULES : NONE;
+                            .anyMatch(own -> !isOfMandate(own) && injects(own, injected));
         } catch (IllegalStateException | LinkageError | TypeNotPresentException memberOfMissingType) {
-            return NONE;
+            return false;
         }
     }
 
     private static boolean hasGuardAndSchedule(Method method) {
         LeaderScheduled job = AnnotatedElementUtils.findMergedAnnotation(method, LeaderScheduled.class);
-        return job != null && (job.guarded() || AnnotatedElementUtils.hasAnnotation(method, GuardedJob.class));
+        return job != null && job.guarded();
     }
 
     /** Looks at the names of the types, which include those within a provider or a list. */
-    private static boolean injectsTasks(Class<?> type) {
+    private static boolean injects(Class<?> type, String name) {
         Stream<Type> parameters = Stream.concat(
                         Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
                 .flatMap(member -> Stream.of(member.getGenericParameterTypes()));
         return Stream.concat(Stream.of(type.getDeclaredFields()).map(Field::getGenericType), parameters)
-                .anyMatch(injected -> injected.getTypeName().contains(LeaderTasks.class.getName()));
+                .anyMatch(injected -> injected.getTypeName().contains(name));
     }
 }

@@ -13,7 +13,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ReflectionUtils;
 
-/** Tells which methods have {@code @LeaderOnly(guarded = true)}, and which of them are jobs of Spring's scheduler. */
+/** Tells which methods with {@code @LeaderOnly} have the session guard, and which are jobs of Spring's scheduler. */
 public final class GuardedMethods {
 
     /** The annotations of methods that Spring calls on a bean's proxy, even if they are private. */
@@ -31,9 +31,10 @@ public final class GuardedMethods {
         return annotation != null && annotation.guarded();
     }
 
-    /** Whether the method is guarded and has {@code @Scheduled}. */
+    /** Whether the method is leader-only and has {@code @Scheduled}. */
     public static boolean isJob(Method method, Class<?> type) {
-        return isGuarded(method, type) && isScheduled(AopUtils.getMostSpecificMethod(method, type));
+        return LeaderOnlyMethods.annotation(method, type) != null
+                && isScheduled(AopUtils.getMostSpecificMethod(method, type));
     }
 
     private static boolean isScheduled(Method method) {

@@ -37,7 +37,7 @@ public final class GuardStep {
         return withinTerm(guard, term).andThen(lasts::close);
     }
 
-    /** Guards a call of a {@code @LeaderOnly(guarded = true)} method. */
+    /** Guards a call of a {@code @LeaderOnly} method. */
     public static ThreadScope forCall(SessionGuard guard, Term term, Method method) {
         RunContext caller = RunContext.current();
         if (isRunsOwnCall(caller, term)) {

@@ -4,6 +4,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import io.mandate.election.spi.retry.LogText;
+import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.properties.JobSettings;
 import io.mandate.spring.boot.internal.properties.JobSettings.SessionGuarding;
 import java.sql.SQLException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedObject;
@@ -19,6 +21,7 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.support.ScopeNotActiveException;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.util.ClassUtils;
@@ -38,6 +41,9 @@ public final class SessionGuards {
 
     /** The guard, which knows the data sources that were checked so far. */
     private volatile SessionGuard guard;
+
+    /** The only or primary data source, once it is checked; null if it routes to others. */
+    private volatile @Nullable WatchedDataSource main;
 
     /** @param settings applies the properties to a guard */
     public SessionGuards(ListableBeanFactory beans, SessionGuarding guarding, UnaryOperator<SessionGuard> settings) {
@@ -59,13 +65,31 @@ public final class SessionGuards {
         checked.obtain();
     }
 
+    /** Checks what the application's other beans and migrations decide, if any work has asked for the guard. */
+    public void checkAfterStartup() {
+        WatchedDataSource watched = main;
+        if (watched == null) {
+            return;
+        }
+        beans.getBeansOfType(DataSourceTransactionManager.class, false, false).forEach((name, manager) -> {
+            if (manager.getDataSource() == watched.unwatched()) {
+                throw new MandateConfigurationException(
+                        "The transaction manager '" + name
+                                + "' has the object behind the DataSource bean, so its transactions would have no guard.",
+                        "Inject the DataSource bean into its @Bean method.");
+            }
+        });
+        try {
+            guard.requireTables(watched);
+        } catch (GuardException missing) {
+            throw new MandateConfigurationException(
+                    missing, "Do one of these, or set guarded = false on Mandate's annotations.");
+        }
+    }
+
     private boolean checkDataSources() {
         List<String> names = List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class));
         Set<String> unguarded = guarding.unguardedDataSources();
-        if (names.isEmpty()) {
-            throw new IllegalArgumentException("the guard protects SQL databases, and there is no DataSource bean:"
-                    + " define one, or run the job without the guard");
-        }
         if (!names.containsAll(unguarded)) {
             throw new IllegalArgumentException(JobSettings.UNGUARDED_DATA_SOURCES + " names " + unguarded
                     + ", but the data sources are " + names + ": list only the names of these beans");
@@ -98,7 +122,11 @@ public final class SessionGuards {
         }
         String orLeaveOut = ". If jobs need no guard on it, name it in " + JobSettings.UNGUARDED_DATA_SOURCES;
         try {
-            guard = guard.and(watched(dataSource, name, orLeaveOut));
+            WatchedDataSource watched = watched(dataSource, name, orLeaveOut);
+            guard = guard.and(watched);
+            if (isMain(name) && Tenants.routingIn(dataSource) == null) {
+                main = watched;
+            }
         } catch (GuardException unfit) {
             // Only the guard's statements have failed. Jobs may never use a further data source, so that need not stop
             // the start.

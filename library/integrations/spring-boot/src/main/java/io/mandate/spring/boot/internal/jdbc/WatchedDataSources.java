@@ -86,7 +86,7 @@ public final class WatchedDataSources implements BeanPostProcessor {
                     case NONE -> false;
                     // A proxy of another type could fail an application that has no job after all.
                     case UNKNOWN -> canBeExtended(dataSource) || !own.getClass().isInstance(dataSource);
-                    case OWN_SCHEDULES, SPRINGS_SCHEDULES -> true;
+                    case GUARDED -> true;
                 };
         return isNeeded ? watched(dataSource, own, name) : bean;
     }

@@ -33,7 +33,9 @@ public record AnnotatedJobs(AnnotationTexts texts, JobDefaults defaults) {
                     ? JobNames.of(beanName, method.getName())
                     : texts.resolve(annotation.name());
             return schedule(annotation).map(schedule -> {
-                JobGuard guard = once == null ? sessionGuard(annotation) : transactionGuard(name, bean, method, once);
+                JobGuard guard = once == null
+                        ? defaults.guardOf(annotation.guarded(), false)
+                        : transactionGuard(name, bean, method, once);
                 JobMethod body = new JobMethod(bean, method, guard, defaults.observations());
                 if (new JobPartition(name, 0, annotation.partitions()).count() > 1) {
                     body.requirePartitionable();
@@ -44,12 +46,6 @@ public record AnnotatedJobs(AnnotationTexts texts, JobDefaults defaults) {
         } catch (IllegalArgumentException | IllegalStateException | DateTimeException refused) {
             throw JobDefinition.refused(origin, refused);
         }
-    }
-
-    private JobGuard sessionGuard(LeaderScheduled annotation) {
-        return annotation.guarded() || defaults.areGuarded()
-                ? new JobGuard.Session(defaults.sessions(), false)
-                : new JobGuard.None();
     }
 
     private JobGuard transactionGuard(String name, Object bean, Method method, GuardedJob annotation) {

@@ -6,11 +6,14 @@ import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.internal.checks.JobObserver;
 import io.mandate.spring.boot.internal.jdbc.GuardReports;
 import io.mandate.spring.boot.internal.jdbc.JobGuards;
+import io.mandate.spring.boot.internal.jdbc.SessionGuards;
 import io.mandate.spring.boot.internal.properties.JobSettings;
-import io.mandate.spring.boot.internal.properties.JobSettings.SessionGuarding;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
@@ -44,18 +47,33 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
     JobGuards guards() {
         return context.getBeanProvider(JobGuards.class).getIfAvailable(() -> {
             throw new IllegalStateException("a job with a guard needs a database: add spring-boot-starter-jdbc or"
-                    + " spring-boot-starter-data-jpa, or run the job without a guard");
+                    + " spring-boot-starter-data-jpa, or set guarded = false");
         });
     }
 
-    /** Whether the properties ask for the session guard. */
-    public boolean areGuarded() {
-        return SessionGuarding.of(context.getEnvironment()).guarded();
+    /**
+     * Returns the session guard; empty if the application has no database.
+     *
+     * @throws IllegalArgumentException if it has one that cannot be guarded
+     */
+    public Optional<SessionGuard> sessions() {
+        return hasDatabase(context) ? Optional.of(guards().sessions()) : Optional.empty();
     }
 
-    /** Returns the session guard. It throws if the application has no database, or one that cannot be guarded. */
-    public SessionGuard sessions() {
-        return guards().sessions();
+    /** Returns the guard of a job that keeps its own transactions. */
+    public JobGuard guardOf(boolean isGuarded, boolean lasts) {
+        Optional<SessionGuard> sessions = isGuarded ? sessions() : Optional.empty();
+        return sessions.<JobGuard>map(guard -> new JobGuard.Session(guard, lasts))
+                .orElseGet(() -> new JobGuard.None(lasts));
+    }
+
+    /** Fails the startup if guarded work would fail or escape in each run. */
+    public void checkGuard() {
+        context.getBeanProvider(SessionGuards.class).ifAvailable(SessionGuards::checkAfterStartup);
+    }
+
+    public static boolean hasDatabase(ListableBeanFactory beans) {
+        return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class, true, false).length > 0;
     }
 
     public boolean areEnabled() {

@@ -33,7 +33,7 @@ public record JobDefinition(String name, String origin, Timing timing, JobThread
 
     /** Whether the job stays with Spring's scheduler, so that its runs go on after their term. */
     boolean lasts() {
-        return guard instanceof JobGuard.Session session && session.lasts();
+        return guard.lasts();
     }
 
     /** Returns the exception that fails the startup, because a job was declared wrongly. */

@@ -8,13 +8,14 @@ import java.util.function.Supplier;
 
 /** What keeps a replaced leader of a job from committing. */
 public sealed interface JobGuard {
-    record None() implements JobGuard {}
+    /** Whether a run goes on after its term, until another instance has replaced it. */
+    default boolean lasts() {
+        return false;
+    }
 
-    /**
-     * The session guard.
-     *
-     * @param lasts whether a run goes on after its term, until another instance has replaced it
-     */
+    record None(boolean lasts) implements JobGuard {}
+
+    /** The session guard. */
     record Session(SessionGuard guard, boolean lasts) implements JobGuard {}
 
     /**

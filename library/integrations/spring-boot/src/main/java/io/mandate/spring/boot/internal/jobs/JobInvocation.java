@@ -7,6 +7,7 @@ import io.mandate.election.internal.run.Lasting;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.election.spi.jdbc.ThreadScope;
 import io.mandate.spring.boot.internal.calls.GuardStep;
 import io.mandate.spring.boot.internal.jdbc.GuardReports;
 import io.mandate.spring.boot.internal.jdbc.GuardReports.Form;
@@ -43,7 +44,11 @@ final class JobInvocation implements RunWork {
         JobDefinition.Body body = job.body();
         try (var _ = RunContext.current().in(term).enter()) {
             switch (job.guard()) {
-                case JobGuard.None _ -> body.run(run, null);
+                case JobGuard.None(boolean lasts) -> {
+                    try (var _ = lasts ? RunContext.current().enterLasting(term, kind) : ThreadScope.NONE) {
+                        body.run(run, null);
+                    }
+                }
                 case JobGuard.Session(SessionGuard guard, boolean lasts) -> {
                     try (GuardReports.Uses uses = report.begin(guard);
                             var _ = lasts

@@ -24,8 +24,8 @@ import org.springframework.core.env.Environment;
  *     annotation of a job can override it.
  * @param timeLimit Maximum duration of a run, after which the run is interrupted and counts as failed. By default there
  *     is no limit. The annotation of a job can override it.
- * @param guarded Whether all methods with '@LeaderScheduled', or with '@SchedulerLock' on Mandate's provider, are
- *     session-guarded.
+ * @param guarded Whether methods with '@SchedulerLock' on Mandate's provider are session-guarded. Mandate's own
+ *     annotations have an attribute for that.
  * @param unguardedDataSources Names of the DataSource beans that the session guard leaves out, so that a replaced
  *     leader can commit through them.
  * @param transactionsMax How many runs of exactly-once jobs may have connections of one pool at once. By default this
@@ -42,7 +42,7 @@ public record JobSettings(
         @DefaultValue("false") boolean waitForReady,
         @DefaultValue("1m") Duration lateTolerance,
         @Nullable Duration timeLimit,
-        @DefaultValue("false") boolean guarded,
+        @DefaultValue("true") boolean guarded,
         @DefaultValue Set<String> unguardedDataSources,
         @Nullable Integer transactionsMax,
         @DefaultValue("4") int partitionsAtOnce,
@@ -56,7 +56,7 @@ public record JobSettings(
         public static SessionGuarding of(Environment environment) {
             Binder early = Binder.get(environment);
             return new SessionGuarding(
-                    early.bind(GUARDED, Boolean.class).orElse(false),
+                    early.bind(GUARDED, Boolean.class).orElse(true),
                     Set.copyOf(early.bind(UNGUARDED_DATA_SOURCES, Bindable.setOf(String.class))
                             .orElse(Set.of())));
         }
@@ -75,7 +75,7 @@ public record JobSettings(
     public List<String> namesOutside(Environment environment) {
         SessionGuarding early = SessionGuarding.of(environment);
         List<String> names = new ArrayList<>();
-        if (guarded && !early.guarded()) {
+        if (guarded != early.guarded()) {
             names.add(GUARDED);
         }
         if (!early.unguardedDataSources().containsAll(unguardedDataSources)) {

@@ -24,7 +24,6 @@ import io.mandate.spring.boot.internal.jobs.JobDefaults;
 import io.mandate.spring.boot.internal.jobs.JobGuard;
 import io.mandate.spring.boot.internal.jobs.PartitionedJobs;
 import io.mandate.spring.boot.internal.scheduling.JobProcessor;
-import io.mandate.spring.boot.internal.shedlock.ProviderLocks;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -99,6 +98,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         }
         partitionedJobs.forEach((bean, job) -> PartitionedJobs.requireNoLeaderBean(
                 beans, bean, job, startedByLeader, List.of(beans.getBeanNamesForType(ApplicationCandidates.class))));
+        defaults.checkGuard();
         candidates.all().forEach(this::complete);
         beans.getBeanProvider(LeaseStore.class).ifUnique(candidates::compareJobsWith);
         candidates.stopWith(beans.getBean(TasksAtShutdown.class));
@@ -158,8 +158,6 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
             }
             if (annotation.guarded()) {
                 requireGuard(name, method);
-            } else {
-                warnIfLeftOut(method);
             }
             if (GuardedMethods.isJob(method, type)) {
                 addScheduled(name, type, method, annotation);
@@ -180,7 +178,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 .keySet()
                 .forEach(method -> {
                     interception.require(WithLock.class, name, type, method);
-                    warnIfLeftOut(method);
+
                     locks.check(method, type).ifPresent(lock -> lockNames.put(lock, method));
                 });
         annotated(type, AnnotatedBeans::listenerOfGain)
@@ -206,20 +204,16 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         return listens && LeaderOnlyMethods.listensFor(LeadershipGainedEvent.class, method) ? method : null;
     }
 
-    /** Warns of a method with {@code @LeaderOnly} or {@code @WithLock} if the properties seem to guard it. */
-    private void warnIfLeftOut(Method method) {
-        if (defaults.areGuarded()) {
-            ProviderLocks.warnIfScheduled(method);
-        }
-    }
-
     private void requireGuard(String name, Method method) {
         try {
-            defaults.sessions();
+            if (defaults.sessions().isEmpty()) {
+                return;
+            }
         } catch (IllegalArgumentException | IllegalStateException refused) {
             throw new MandateConfigurationException(
                     refused,
-                    "Correct that, or remove guarded = true from " + ClassUtils.getQualifiedMethodName(method) + ".");
+                    "Correct that, or set @LeaderOnly(guarded = false) on " + ClassUtils.getQualifiedMethodName(method)
+                            + ".");
         }
         Escapes.warnOfOtherWays(beans, name);
         if (Calls.isReactive(method.getReturnType())) {
@@ -231,6 +225,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
     private void addScheduled(String name, Class<?> type, Method method, LeaderOnly annotation) {
         if (JobProcessor.isInstalled(beans)) {
             var _ = JobNames.beanOf(beans, name, type, method);
+            beans.getBean(RefreshedJobs.class).add(name);
         }
         if (beans.containsSingleton(name) && AsyncCalls.isAsynchronous(beans.getBean(name), method)) {
             throw new MandateConfigurationException(
@@ -296,11 +291,6 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         } else if (AnnotatedElementUtils.hasAnnotation(type, Configuration.class)) {
             throw new MandateConfigurationException(
                     "@LeaderOnly does not apply to the beans of " + type.getName() + ".", "Annotate each of them.");
-        }
-        if (!isProxied && annotation.guarded()) {
-            throw new MandateConfigurationException(
-                    "Bean '" + name + "' cannot be guarded by an annotation on its @Bean method.",
-                    "Annotate its class or its methods.");
         }
         if (!isProxied && !(singleton(name) instanceof SmartLifecycle bean && !bean.isAutoStartup())) {
             throw new MandateConfigurationException(

@@ -10,9 +10,9 @@ import org.springframework.util.ClassUtils;
  * @param target the bean, or the task that was wrapped in code
  * @param method the method of the target that a run calls
  */
-record DeclaredTask(String election, String name, Object target, Method method, boolean isInCode) {
+record DeclaredTask(String election, String name, Object target, Method method, boolean isInCode, boolean isGuarded) {
     static DeclaredTask inCode(String election, String name, Runnable task) {
         return new DeclaredTask(
-                election, name, task, ClassUtils.getMethod(task.getClass(), "run", new Class<?>[0]), true);
+                election, name, task, ClassUtils.getMethod(task.getClass(), "run", new Class<?>[0]), true, true);
     }
 }

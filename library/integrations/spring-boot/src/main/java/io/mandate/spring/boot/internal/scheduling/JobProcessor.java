@@ -81,7 +81,7 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
                 .toList();
         if (beans instanceof BeanDefinitionRegistry registry
                 && springs.size() == 1
-                && (GuardUse.mayHideJobs(beans) || GuardUse.of(beans) == GuardUse.SPRINGS_SCHEDULES)) {
+                && (GuardUse.mayHideJobs(beans) || GuardUse.hasJobsOfSpring(beans))) {
             RootBeanDefinition definition = new RootBeanDefinition(JobProcessor.class);
             definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
             registry.removeBeanDefinition(springs.getFirst());
@@ -142,7 +142,7 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
     @Override
     protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
         LeaderOnly annotation = LeaderOnlyMethods.annotation(method, AopProxyUtils.ultimateTargetClass(bean));
-        if (annotation == null || !annotation.guarded()) {
+        if (annotation == null) {
             super.processScheduled(scheduled, method, bean);
             return;
         }
@@ -159,7 +159,7 @@ public final class JobProcessor extends ScheduledAnnotationBeanPostProcessor {
         String name = annotation.name().isEmpty() || factory == null
                 ? JobNames.of(owner, method.getName() + suffix)
                 : new AnnotationTexts(factory).resolve(annotation.name()) + suffix;
-        DeclaredTask task = new DeclaredTask(annotation.election(), name, bean, method, false);
+        DeclaredTask task = new DeclaredTask(annotation.election(), name, bean, method, false, annotation.guarded());
         Set<ScheduledTask> before = getScheduledTasks();
         ScopedValue.where(Registrar.PROCESSING, task).run(() -> super.processScheduled(scheduled, method, bean));
         if (registrar.getScheduler() == null) {

@@ -4,6 +4,7 @@ import io.mandate.election.internal.run.Lasting;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.run.Terms;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.election.spi.jdbc.ThreadScope;
 import io.mandate.spring.boot.internal.calls.GuardStep;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.function.Consumer;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 
 /** A task that {@link LeaderTasks} has wrapped. As a job it just runs; called in another way, it is a guarded call. */
-record LeaderTask(DeclaredTask declared, ApplicationCandidate candidate, SessionGuard guard, Runnable task)
+record LeaderTask(DeclaredTask declared, ApplicationCandidate candidate, Optional<SessionGuard> guard, Runnable task)
         implements SchedulingAwareRunnable {
     private static final ScopedValue<Consumer<LeaderTask>> ASKED = ScopedValue.newInstance();
 
@@ -40,13 +41,14 @@ record LeaderTask(DeclaredTask declared, ApplicationCandidate candidate, Session
     @Override
     public void run() {
         Terms caller = RunContext.current().terms();
-        if (caller.of(candidate.name()).isPresent() && SessionGuard.isActive()) {
+        if (caller.of(candidate.name()).isPresent() && (guard.isEmpty() || SessionGuard.isActive())) {
             task.run();
             return;
         }
         candidate.admit(caller).ifPresent(admission -> {
             try (var _ = admission.enter();
-                    var _ = GuardStep.lasting(guard, admission.term(), Lasting.Kind.CALL)) {
+                    var _ = guard.map(present -> GuardStep.lasting(present, admission.term(), Lasting.Kind.CALL))
+                            .orElse(ThreadScope.NONE)) {
                 task.run();
             }
         });

@@ -17,6 +17,7 @@ import io.mandate.spring.boot.internal.jobs.JobRegistry;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Function;
@@ -57,7 +58,7 @@ public final class ScheduledJobs implements ApplicationListener<ContextClosedEve
     /** As {@link LeaderTasks#guarded(String, String, Runnable)}. */
     public Runnable guarded(String election, String name, Runnable task) {
         Objects.requireNonNull(task, "task");
-        SessionGuard guard;
+        Optional<SessionGuard> guard;
         try {
             guard = defaults.sessions();
         } catch (IllegalArgumentException | IllegalStateException refused) {
@@ -87,7 +88,7 @@ public final class ScheduledJobs implements ApplicationListener<ContextClosedEve
         String origin = "the job '" + name + "'";
         JobGuard guard;
         try {
-            guard = new JobGuard.Session(defaults.sessions(), true);
+            guard = defaults.guardOf(declared.isGuarded(), true);
         } catch (IllegalArgumentException | IllegalStateException refused) {
             throw JobDefinition.refused(origin, refused);
         }

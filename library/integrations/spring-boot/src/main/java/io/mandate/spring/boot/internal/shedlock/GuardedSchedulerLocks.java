@@ -169,13 +169,14 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
         try {
             if (!lockedBeans.isEmpty()) {
                 beans.getBean(SessionGuards.class).check();
+                beans.getBean(SessionGuards.class).checkAfterStartup();
                 lockedBeans.forEach(name -> Escapes.warnOfOtherWays(beans, name));
             }
             if (isOn) {
                 warnOfOtherProviders();
             }
         } catch (IllegalArgumentException refused) {
-            throw new MandateConfigurationException(refused, "Correct that, or remove " + JobSettings.GUARDED + ".");
+            throw new MandateConfigurationException(refused, "Correct that, or set " + JobSettings.GUARDED + "=false.");
         }
     }
 
@@ -186,7 +187,7 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
     private void warnOfOtherProviders() {
         beans.getBeanProvider(LockProvider.class).stream()
                 .map(provider -> provider.getClass().getName())
-                .filter(type -> !ProviderLocks.HAS_PROVIDER || type.startsWith(SHEDLOCKS_PROVIDERS))
+                .filter(type -> type.startsWith(SHEDLOCKS_PROVIDERS))
                 .forEach(type -> OTHER_PROVIDER.log("provider=" + type));
     }
 }

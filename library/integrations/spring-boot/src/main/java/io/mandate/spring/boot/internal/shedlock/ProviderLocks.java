@@ -14,15 +14,10 @@ import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
-/**
- * Finds the locks of Mandate's provider for ShedLock, and warns of the work that {@code mandate.jobs.guarded} misses.
- */
+/** Finds the locks of Mandate's provider for ShedLock, and warns of those that the guard misses. */
 public final class ProviderLocks {
     /** The name of ShedLock's annotation. */
     public static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
@@ -34,7 +29,7 @@ public final class ProviderLocks {
     private static final CallerWarning LOCK_IN_CODE = new CallerWarning(
             ProviderLocks.class,
             "lock-in-code-not-guarded",
-            "mandate.jobs.guarded covers only @SchedulerLock methods, so a replaced holder of this lock can commit",
+            "the guard covers only @SchedulerLock methods, so a replaced holder of this lock can commit",
             "use that annotation, or run the work in"
                     + " SessionGuard.on().callWithinLock(MandateLockProvider.currentTerm(), …)");
 
@@ -43,13 +38,6 @@ public final class ProviderLocks {
             "lock-in-transaction-not-guarded",
             "the transaction has its connection from before the lock, so a replaced holder can commit it",
             "take the lock outside any transaction");
-
-    private static final CallerWarning SCHEDULED = new CallerWarning(
-            ProviderLocks.class,
-            "scheduled-method-not-guarded",
-            "mandate.jobs.guarded does not cover @Scheduled with @LeaderOnly or @WithLock, so a replaced leader can"
-                    + " commit",
-            "use @LeaderOnly(guarded = true), or run the work in SessionGuard.on().call(CurrentTerm.get(), …)");
 
     private ProviderLocks() {}
 
@@ -104,15 +92,6 @@ public final class ProviderLocks {
                     LOCK_IN_TRANSACTION.log("election=" + LogText.word(term.election()));
                 }
             });
-        }
-    }
-
-    /** Warns if Spring schedules a method that has {@code @LeaderOnly} or {@code @WithLock}, and nothing guards it. */
-    public static void warnIfScheduled(Method method) {
-        boolean isScheduled = AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
-                || AnnotatedElementUtils.hasAnnotation(method, Schedules.class);
-        if (isScheduled && !AnnotatedElementUtils.isAnnotated(method, SCHEDULER_LOCK)) {
-            SCHEDULED.log("method=" + ClassUtils.getQualifiedMethodName(method));
         }
     }
 }
