@@ -152,12 +152,12 @@ final class Shop implements AutoCloseable {
             body.accept(pieces);
         }
 
-        @LeaderScheduled(name = "unguarded", cron = "@daily")
+        @LeaderScheduled(name = "unguarded", cron = "@daily", guarded = false)
         void unguarded() {
             body.accept(AT_ONCE);
         }
 
-        @LeaderScheduled(name = "catching-up", cron = "@daily", missedRuns = MissedRuns.CATCH_UP)
+        @LeaderScheduled(name = "catching-up", cron = "@daily", missedRuns = MissedRuns.CATCH_UP, guarded = false)
         void catchingUp() {
             body.accept(AT_ONCE);
         }
@@ -167,7 +167,7 @@ final class Shop implements AutoCloseable {
             body.accept(AT_ONCE);
         }
 
-        @LeaderScheduled(name = "run-once", cron = "@daily")
+        @LeaderScheduled(name = "run-once", cron = "@daily", guarded = false)
         void runOnce(Run run) {
             services.once(run, () -> body.accept(AT_ONCE));
         }

@@ -32,7 +32,6 @@ final class Member {
         SpringApplicationBuilder builder = new SpringApplicationBuilder()
                 .properties(
                         "mandate.candidate=" + name,
-                        "mandate.jobs.guarded=" + isGuarded,
                         "mandate.drain-timeout=5m",
                         "spring.lifecycle.timeout-per-shutdown-phase=6m",
                         "logging.level.io.mandate.election.internal.jobs.driver.JobReports=error",
@@ -40,9 +39,17 @@ final class Member {
                 .initializers((GenericApplicationContext context) -> {
                     context.registerBean(LeaseStore.class, fleet.store::connect);
                     context.registerBean(WebServer.class, WebServer::new);
-                    context.registerBean(MainJobs.class, MainJobs::new);
+                    if (isGuarded) {
+                        context.registerBean(MainJobs.class, MainJobs::new);
+                    } else {
+                        context.registerBean(UnguardedJobs.class, UnguardedJobs::new);
+                    }
                     for (int job = 0; job < otherJobs; job++) {
-                        context.registerBean("other" + job, OtherJob.class, OtherJob::new);
+                        if (isGuarded) {
+                            context.registerBean("other" + job, OtherJob.class, OtherJob::new);
+                        } else {
+                            context.registerBean("other" + job, OtherUnguardedJob.class, OtherUnguardedJob::new);
+                        }
                     }
                 });
         // Spring Boot sets up the logging of the whole JVM at each start.
@@ -105,6 +112,28 @@ final class Member {
 
         private void read(String dataSource) {
             new JdbcTemplate(app().dataSource(dataSource)).queryForList("SELECT id FROM note");
+        }
+    }
+
+    class UnguardedJobs extends MainJobs {
+        @Override
+        @LeaderScheduled(name = PROGRAM, fixedRate = "100ms", guarded = false)
+        void program(Run run) {
+            super.program(run);
+        }
+
+        @Override
+        @LeaderScheduled(name = FREQUENT, fixedDelay = "100ms", guarded = false)
+        void frequent(Run run) {
+            super.frequent(run);
+        }
+    }
+
+    class OtherUnguardedJob extends OtherJob {
+        @Override
+        @LeaderScheduled(cron = "@yearly", guarded = false)
+        void run(Run run) {
+            super.run(run);
         }
     }
 

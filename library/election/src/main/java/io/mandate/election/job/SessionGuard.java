@@ -40,9 +40,12 @@ import org.jspecify.annotations.Nullable;
  * for work that must count exactly once, use {@link JdbcJob}.
  *
  * <p>The guard covers the connections that the job borrows from any {@linkplain JdbcJob#watch watched} data source,
- * except within {@link Unguarded#run}. It marks their sessions, so it needs PostgreSQL, MySQL, MariaDB or H2 with one
- * primary, and no proxy that shares sessions among clients. Each database or schema gets the guard's tables at its
- * first use. Where the login cannot use those tables, the job can only read. This class is immutable and thread-safe.
+ * except within {@link Unguarded#run}. It also covers the threads that are born in the job, until it returns, or for
+ * another minute if its term has ended. While a run is open, it covers the common fork-join pool on the data sources
+ * that were named in {@link #on}, or on all if none was. It marks their sessions, so it needs PostgreSQL, MySQL,
+ * MariaDB or H2 with one primary, and no proxy that shares sessions among clients. Each database or schema gets the
+ * guard's tables at its first use. Where the login cannot use those tables, the job can only read. This class is
+ * immutable and thread-safe.
  *
  * @apiNote For applications with jobs.
  */
@@ -178,7 +181,8 @@ public final class SessionGuard {
     public RunWork around(RunWork work) {
         Objects.requireNonNull(work, "work");
         return run -> {
-            try (var _ = enter(run.term())) {
+            try (var _ = enter(run.term());
+                    var _ = GuardedSessions.coverCommonPool(run)) {
                 try {
                     work.run(run);
                 } catch (Exception failure) {
@@ -231,9 +235,8 @@ public final class SessionGuard {
     }
 
     /**
-     * Returns a task that runs on any thread under the guards of this thread. Call it on the job's own thread, and not
-     * within a parallel stream or a future's callback, whose threads have no guard. Only the thread that runs the task
-     * is guarded, so a parallel stream within the task is not.
+     * Returns a task that runs on any thread under the guards of this thread. Use it for an executor whose threads are
+     * older than the run. Call it on the job's own thread, and not within a parallel stream or a future's callback.
      *
      * <p>Within {@link Unguarded#run}, this method returns the task itself. It also does so on a thread without a
      * session guard, as in an exactly-once job, and then logs {@code task-not-guarded} once for each calling place.

@@ -13,6 +13,7 @@ import io.mandate.election.internal.jobs.triggers.ThreadQueue;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.threads.RunPool;
 import io.mandate.election.spi.jdbc.TaskSubmission;
+import io.mandate.election.spi.jdbc.ThreadScope;
 import io.mandate.election.spi.trigger.FrameworkScheduler;
 import io.mandate.election.spi.trigger.JobTrigger;
 import java.sql.Connection;
@@ -62,6 +63,14 @@ public final class FrameworkJobs {
         public void continueOn(Run run, FrameworkScheduler scheduler, Runnable task) throws Exception {
             BorrowedThread.run(run, queue, scheduler, task);
         }
+    }
+
+    /**
+     * Puts the common fork-join pool under the session guard that this thread has for a run, until the scope is closed.
+     * It has no effect for a job that is spread or has partitions.
+     */
+    public static ThreadScope coverCommonPool(Run run) {
+        return GuardedSessions.coverCommonPool(run);
     }
 
     /**

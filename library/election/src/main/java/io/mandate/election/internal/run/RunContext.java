@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p>A thread keeps the parts that it does not get, because an executor may run a task on the thread that submits it.
- * The context is not inherited, because it would then mark the threads of a shared pool.
+ * The context is not inherited, because it would then mark the threads of a shared pool for good. {@link OtherThreads}
+ * has what a new thread gets instead.
  *
  * @param sessions the session guard; null if there is none
  * @param ofRun the guard of an exactly-once run that this thread was given; see {@link #transactions}
@@ -49,6 +50,7 @@ public record RunContext(
     public ThreadScope enter() {
         RunContext before = CURRENT.get();
         CURRENT.set(this);
+        OtherThreads.entered();
         return () -> CURRENT.set(before);
     }
 
@@ -86,7 +88,7 @@ public record RunContext(
     public Connection connect(DataSource source, Callable<Connection> open) throws Exception {
         RunGuard guard = transactions();
         if (guard == null && !isUnguarded) {
-            guard = sessions;
+            guard = sessions == null && isWatched ? OtherThreads.guardOf(source) : sessions;
         }
         return guard == null ? open.call() : guard.connect(source, open);
     }
@@ -96,7 +98,16 @@ public record RunContext(
             Callable<T> task, TaskSubmission submission, boolean withTransactions) {
         Callable<T> guarded = sessions == null || isUnguarded ? task : sessions.handOver(task, submission);
         RunGuard run = withTransactions ? transactions() : null;
-        return run == null ? guarded : run.handOver(guarded, submission);
+        Callable<T> handed = run == null ? guarded : run.handOver(guarded, submission);
+        Thread giver = Thread.currentThread();
+        return handed == task
+                ? task
+                : () -> {
+                    if (Thread.currentThread() != giver) {
+                        OtherThreads.countsByTask();
+                    }
+                    return handed.call();
+                };
     }
 
     /** Returns this thread's context while it runs a coroutine that was started in another one. */

@@ -20,6 +20,19 @@ public interface RunGuard {
     /** Returns a task that stays under this guard on whichever thread runs it, or the task itself if it must not. */
     <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, TaskSubmission submission);
 
+    /** Returns what a thread inherits that is born under this guard; null if nothing. */
+    @Nullable
+    Inherited forNewThread();
+
+    /**
+     * A guard that a thread has by its birth. The thread may be a shared one, so it has that guard only for a while.
+     */
+    interface Inherited {
+        /** Returns the guard of the calling thread's next connection; null if none applies now. */
+        @Nullable
+        RunGuard now();
+    }
+
     /** Whether the guard stops writes once this term is replaced. */
     boolean covers(Term term);
 }

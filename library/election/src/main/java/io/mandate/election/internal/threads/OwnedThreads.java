@@ -14,7 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class OwnedThreads {
     private static final class Owned extends Thread {
         Owned(Runnable task, String name) {
-            super(task, name);
+            // It may be born in a job, whose guard it must not inherit.
+            super(null, task, name, 0, false);
         }
     }
 

@@ -5,7 +5,7 @@ final class Daemons {
     private Daemons() {}
 
     static Thread of(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
+        Thread thread = new Thread(null, task, name, 0, false);
         thread.setDaemon(true);
         return thread;
     }

@@ -7,6 +7,7 @@ import io.mandate.election.internal.run.RunGuard;
 import io.mandate.election.internal.threads.RunPool;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.jdbc.ThreadScope;
+import java.lang.annotation.Inherited;
 import java.sql.Connection;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
@@ -98,6 +99,17 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn, Bo
                 : RunContext.current().withTransactions(taker).call(task);
     }
 
+    /** Only a virtual thread inherits the refusal, because a platform thread may belong to a shared pool. */
+    @Override
+    public @Nullable Inherited forNewThread() {
+        RunFence.Unit unit = role == Role.TASK ? handedIn : fence.unit();
+        if (unit == null || rule() != Rule.READS_ONLY) {
+            return null;
+        }
+        RunThread born = new RunThread(fence, Role.TASK, unit, borrower);
+        return () -> Thread.currentThread().isVirtual() && unit.mayBeRepeated() ? born : null;
+    }
+
     @Override
     public boolean covers(Term term) {
         return fence.run.term() == term;
@@ -129,7 +141,8 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn, Bo
         String orDeclare = ". If the write may happen twice and come from a replaced leader, as in an audit log, ";
         if (role != Role.OWN) {
             return "it is on another thread than the job's transaction. Write on the job's thread; or " + outside
-                    + orDeclare + "call Unguarded.run(…) within the task";
+                    + orDeclare
+                    + "call Unguarded.run(…) within the task. Start a thread that the application shares in Unguarded.run(…)";
         }
         return (isOfJobsDatabase
                         ? "it would commit apart from the job's transaction, as with REQUIRES_NEW or on a connection of"

@@ -1,17 +1,20 @@
 package io.mandate.election.internal.jdbc.sessions;
 
+import io.mandate.election.Run;
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermLineage;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.run.OtherThreads;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.run.RunGuard;
 import io.mandate.election.internal.run.Terms;
 import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.jdbc.ThreadScope;
+import java.lang.annotation.Inherited;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -67,8 +70,12 @@ public final class GuardedSessions implements RunGuard {
                 .enter(RunContext.current())
                 .andThen(() -> {
                     endOfOvertime.run();
+                    added.returned();
                     if (isWithinLock && !term.remaining().isZero()) {
-                        try (var _ = RunContext.current().withSessions(null).enter()) {
+                        try (var _ = RunContext.current()
+                                .withSessions(null)
+                                .unwatched()
+                                .enter()) {
                             added.lift();
                         }
                     }
@@ -104,6 +111,29 @@ public final class GuardedSessions implements RunGuard {
                 TermEnd.SUPERSEDED);
         replaced.initCause(failure);
         return replaced;
+    }
+
+    /**
+     * Puts the common fork-join pool under this thread's guard, for the run of a job. It leaves out a job with an
+     * election of its own, whose replaced run would make the guard refuse the healthy jobs beside it.
+     */
+    public static ThreadScope coverCommonPool(Run run) {
+        Term term = run.term();
+        return current().guards.stream()
+                .filter(guard -> guard.term == term && !term.election().endsWith("/jobs/" + run.job()))
+                .findFirst()
+                .map(guard -> OtherThreads.coverCommonPool(
+                        term, new GuardedSessions(List.of(guard), Set.of()), guard.options.logins()::has))
+                .orElse(ThreadScope.NONE);
+    }
+
+    @Override
+    public Inherited forNewThread() {
+        return () -> {
+            List<TermSessions> left =
+                    guards.stream().filter(TermSessions::coversItsThreads).toList();
+            return left.isEmpty() ? null : new GuardedSessions(left, Set.of());
+        };
     }
 
     @Override
@@ -160,7 +190,7 @@ public final class GuardedSessions implements RunGuard {
     /** Makes a call in which this thread borrows connections without a session guard. */
     static <T extends @Nullable Object> T outside(Callable<T> call) throws SQLException {
         try {
-            return RunContext.current().withSessions(null).call(call);
+            return RunContext.current().withSessions(null).unwatched().call(call);
         } catch (SQLException | RuntimeException failure) {
             throw failure;
         } catch (Exception undeclared) {

@@ -70,6 +70,13 @@ public final class Logins {
         return new Logins(more);
     }
 
+    /**
+     * Whether a data source is one of the application that has this guard. A guard that was given none has them all.
+     */
+    boolean has(DataSource unwatched) {
+        return all.isEmpty() || all.stream().anyMatch(source -> source.dataSource == unwatched);
+    }
+
     /** Keeps jobs of the other form from ending stale sessions of these data sources. */
     public void spareStaleSessions() {
         all.forEach(source -> source.spared.spare());

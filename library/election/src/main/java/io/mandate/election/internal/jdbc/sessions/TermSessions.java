@@ -17,6 +17,9 @@ final class TermSessions {
     /** How long a failed run looks for a successor. A pool waits much longer for a database that is down. */
     private static final long LOOK_SECONDS_MAX = 2;
 
+    /** How long the threads that were born in the work stay guarded, if it has returned after its term. */
+    private static final long AFTERMATH_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     final Term term;
     final SessionOptions options;
 
@@ -35,6 +38,10 @@ final class TermSessions {
     private volatile @Nullable GuardException refusal;
 
     private volatile boolean isLifted;
+
+    /** Until when the threads that were born in the work are guarded; null while the work runs. */
+    private volatile @Nullable Long threadsFreeNanos;
+
     private volatile @Nullable MarkedSession latest;
 
     TermSessions(Term term, SessionOptions options) {
@@ -46,6 +53,15 @@ final class TermSessions {
     /** Whether the guard is lifted, because the work has returned while its lock was still held. */
     boolean isLifted() {
         return isLifted;
+    }
+
+    void returned() {
+        threadsFreeNanos = System.nanoTime() + (term.remaining().isZero() ? AFTERMATH_NANOS : 0);
+    }
+
+    boolean coversItsThreads() {
+        Long free = threadsFreeNanos;
+        return free == null || System.nanoTime() - free < 0;
     }
 
     /** Returns the session if it still has a mark from an earlier or an enclosing borrowing, and otherwise null. */
@@ -108,7 +124,11 @@ final class TermSessions {
     void lookForSuccessor() {
         MarkedSession session = latest;
         if (session != null) {
-            CompletableFuture.runAsync(session::readFence, Thread::startVirtualThread)
+            CompletableFuture.runAsync(
+                            session::readFence,
+                            task -> Thread.ofVirtual()
+                                    .inheritInheritableThreadLocals(false)
+                                    .start(task))
                     .completeOnTimeout(null, LOOK_SECONDS_MAX, TimeUnit.SECONDS)
                     .join();
         }

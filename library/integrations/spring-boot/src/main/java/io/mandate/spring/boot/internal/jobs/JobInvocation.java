@@ -53,7 +53,8 @@ final class JobInvocation implements RunWork {
                     try (GuardReports.Uses uses = report.begin(guard);
                             var _ = lasts
                                     ? GuardStep.lasting(uses.guard(), term, kind)
-                                    : GuardStep.withinTerm(uses.guard(), term)) {
+                                    : GuardStep.withinTerm(uses.guard(), term);
+                            var _ = FrameworkJobs.coverCommonPool(run)) {
                         try {
                             body.run(run, null);
                         } catch (Exception failure) {
