@@ -74,8 +74,8 @@ public final class GuardedRuns {
 
     private record OnlyTenant(Transactions transactions) implements JobTenant {
         @Override
-        public void inNew(GuardedAction<Connection> work) throws Exception {
-            transactions.inNew(work);
+        public void inNew(Work work) throws Exception {
+            transactions.inNew(work::run);
         }
     }
 

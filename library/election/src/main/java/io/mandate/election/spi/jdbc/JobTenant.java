@@ -1,6 +1,5 @@
 package io.mandate.election.spi.jdbc;
 
-import io.mandate.election.guard.GuardedAction;
 import java.sql.Connection;
 
 /**
@@ -10,6 +9,12 @@ import java.sql.Connection;
  */
 @FunctionalInterface
 public interface JobTenant {
+    /** What a transaction does. */
+    @FunctionalInterface
+    interface Work {
+        void run(Connection connection) throws Exception;
+    }
+
     /** Runs work with the connection of a new transaction of this tenant, whichever one the thread has chosen since. */
-    void inNew(GuardedAction<Connection> work) throws Exception;
+    void inNew(Work work) throws Exception;
 }

@@ -80,6 +80,7 @@ class AutoConfigurationTest {
     @Test
     void anEmbeddedNodeIsTheStoreOfOthersByItsUrl(@TempDir Path directory) throws IOException {
         int port = FreePorts.one();
+        String peerUrl = "http://127.0.0.1:" + FreePorts.one();
         String embedded = "mandate.store.embedded.";
         Instances.runner()
                 .withBean(Journal.class)
@@ -87,7 +88,8 @@ class AutoConfigurationTest {
                         "mandate.candidate=host",
                         embedded + "data-dir=" + directory,
                         embedded + "listen-client-url=http://127.0.0.1:" + port,
-                        embedded + "listen-peer-url=http://127.0.0.1:" + FreePorts.one())
+                        embedded + "listen-peer-url=" + peerUrl,
+                        embedded + "initial-cluster.default=" + peerUrl)
                 .run(host -> {
                     Journal.await(host, "gained shop");
                     onDatabase

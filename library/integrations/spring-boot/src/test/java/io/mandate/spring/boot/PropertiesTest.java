@@ -7,6 +7,7 @@ import io.mandate.spring.boot.autoconfigure.MandateProperties;
 import io.mandate.spring.boot.autoconfigure.MoveProperties;
 import io.mandate.spring.boot.autoconfigure.StoreProperties;
 import io.mandate.spring.boot.internal.properties.JobSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,8 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
@@ -100,26 +103,38 @@ class PropertiesTest {
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("own.timeout"));
     }
 
-    @Test
-    void aDurationWithoutAUnitIsLoggedAndTheApplicationStarts(CapturedOutput log) {
-        instances.leader("mandate.drain-timeout=30 mandate.elections.shop.drain-timeout=30000"
-                + " mandate.guard.retention-age=7 mandate.ttl=30s");
-
-        assertThat(lines(log, "duration-without-unit"))
-                .hasSize(3)
-                .anyMatch(line -> line.contains("property=mandate.drain-timeout value=30 read-as=PT0.03S"));
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "mandate.drain-timeout=30",
+                "mandate.elections.shop.drain-timeout=30000",
+                "mandate.guard.retention-age=7"
+            })
+    void aDurationWithoutAUnitStopsTheStart(String property) {
+        application
+                .withPropertyValues(property)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(property + " has no unit"));
     }
 
     @Test
-    void anUnresolvedPlaceholderIsLogged(CapturedOutput log) {
+    void anUnresolvedPlaceholderInTheElectionsNameStopsTheStart() {
         application
-                .withPropertyValues("mandate.election=${UNSET_NAME}", "mandate.candidate=${UNSET_POD:local}")
+                .withPropertyValues("mandate.election=${UNSET_NAME}")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("mandate.election has an unresolved placeholder"));
+        application
+                .withPropertyValues("mandate.election=${UNSET_NAME:shop}")
                 .run(context -> assertThat(context).hasNotFailed());
+    }
 
-        assertThat(lines(log, "placeholder-unresolved"))
-                .singleElement()
-                .asString()
-                .contains("property=mandate.election");
+    @Test
+    void anEmbeddedNodeWithoutItsClusterStopsTheStart(@TempDir Path directory) {
+        Instances.runner()
+                .withPropertyValues("mandate.store.embedded.data-dir=" + directory)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("initial-cluster.default=http://localhost:2380"));
     }
 
     static class Imports {
@@ -207,14 +222,12 @@ class PropertiesTest {
     }
 
     @Test
-    void aPlaceholderThatAConfigurerResolvesIsNotLogged(CapturedOutput log) {
+    void aConfigurerMayResolveAPlaceholder() {
         withOutsideTheEnvironment(Map.of("app.id", "shop"))
                 .withPropertyValues("mandate.election=${app.id}")
                 .run(context -> assertThat(
                                 context.getBean(MandateProperties.class).election())
                         .isEqualTo("shop"));
-
-        assertThat(lines(log, "placeholder-unresolved")).isEmpty();
     }
 
     @Test

@@ -179,7 +179,7 @@ public final class RunPieces {
      * Returns the transactions for a record that follows a piece's work, which may have cleared or changed the tenant.
      */
     private RunUnits unitsOf(JobTenant own) {
-        return own.equals(tenant.get()) ? units : new RunUnits(fence, own::inNew);
+        return own.equals(tenant.get()) ? units : new RunUnits(fence, work -> own.inNew(work::run));
     }
 
     private String idOf(String kind, String name) {

@@ -14,6 +14,7 @@ import io.mandate.election.internal.jdbc.sql.Transaction;
 import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
@@ -46,18 +47,19 @@ final class FenceTables {
     }
 
     /**
-     * As {@link SessionFence#lackOfTables}. A login that may not read tables that exist can still serve jobs that read.
+     * Returns why the tables are missing and stay so. A login that may not read tables that exist can still serve jobs
+     * that read.
      */
-    static Optional<SQLException> lack(Connection idle, GuardSchema home, SessionFence.Settings settings)
+    static Optional<SQLException> lack(Connection idle, GuardSchema home, Duration timeout, boolean creates)
             throws SQLException {
         try {
             var _ = Sql.of("SELECT 1 FROM " + home.table(idle, FenceTable.NAME) + " WHERE 1 = 0")
-                    .rows(idle, settings.timeout(), row -> true);
+                    .rows(idle, timeout, row -> true);
             return Optional.empty();
         } catch (SQLException failure) {
             if (!SqlFailures.isMissingTable(failure)) {
                 throw failure;
-            } else if (!settings.createsTables()) {
+            } else if (!creates) {
                 return Optional.of(withRemedy(failure));
             }
         }

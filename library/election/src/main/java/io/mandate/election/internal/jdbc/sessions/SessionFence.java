@@ -128,7 +128,11 @@ public final class SessionFence {
                 AutoCommit idle = AutoCommit.on(connection)) {
             return OwnSessions.isReplica(idle.connection())
                     ? Optional.empty()
-                    : FenceTables.lack(connection, new GuardSchema(settings.schema()), settings);
+                    : FenceTables.lack(
+                            connection,
+                            new GuardSchema(settings.schema()),
+                            settings.timeout(),
+                            settings.createsTables());
         } catch (SQLException | RuntimeException foundAtFirstUse) {
             return Optional.empty();
         }

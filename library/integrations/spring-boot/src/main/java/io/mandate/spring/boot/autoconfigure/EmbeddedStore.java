@@ -4,6 +4,7 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.server.AutoCompaction;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
+import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.store.etcd.EtcdStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,12 @@ final class EmbeddedStore {
      * application has started.
      */
     EmbeddedStore(Path directory, StoreProperties.Embedded properties) throws IOException {
+        if (properties.initialCluster().isEmpty()) {
+            throw new MandateConfigurationException(
+                    "The embedded node has no initial cluster, so each instance would form its own, and lead.",
+                    "Name all nodes in mandate.store.embedded.initial-cluster. For the only instance, set mandate.store.embedded.initial-cluster."
+                            + properties.name() + "=" + properties.listenPeerUrl() + ".");
+        }
         this.node = Node.start(NodeOptions.builder(properties.name(), directory)
                 .listenClientUrls(List.of(properties.listenClientUrl()))
                 .listenPeerUrl(properties.listenPeerUrl())

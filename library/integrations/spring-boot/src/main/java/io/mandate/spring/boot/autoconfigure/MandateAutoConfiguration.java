@@ -126,7 +126,7 @@ public class MandateAutoConfiguration {
             ObjectProvider<NextStore> nextStores,
             ApplicationContext context) {
         MandateProperties.refuseUnknown(context.getEnvironment());
-        PropertyWarnings.log(context);
+        PropertyChecks.check(context);
         Executor threads = context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false)
                 ? new VirtualThreadTaskExecutor(THREADS)
                 : Frameworks.workers(runtime);

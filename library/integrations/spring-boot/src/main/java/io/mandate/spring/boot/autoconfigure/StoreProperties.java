@@ -67,8 +67,7 @@ public record StoreProperties(
      * @param name Name of the node in the initial cluster.
      * @param listenClientUrl URL on which the node serves other clients, its console and its metrics.
      * @param listenPeerUrl URL on which the node listens for the other nodes.
-     * @param initialCluster Peer URLs of all nodes, by node name. If empty, each node forms a cluster of its own, so
-     *     every instance of the application becomes a leader.
+     * @param initialCluster Peer URLs of all nodes, by node name. It is required, also for a single node.
      */
     public record Embedded(
             @Nullable String dataDir,

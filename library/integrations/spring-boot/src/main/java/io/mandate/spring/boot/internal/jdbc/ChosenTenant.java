@@ -1,6 +1,5 @@
 package io.mandate.spring.boot.internal.jdbc;
 
-import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.spi.jdbc.JobTenant;
 import io.mandate.spring.boot.internal.jpa.HibernateTenants;
 import java.sql.Connection;
@@ -20,7 +19,7 @@ record ChosenTenant(
         @Nullable HibernateTenants hibernate,
         @Nullable Object key) implements JobTenant {
     @Override
-    public void inNew(GuardedAction<Connection> work) throws Exception {
+    public void inNew(Work work) throws Exception {
         if (hibernate != null && key != null && target == Tenants.target(dataSource, routing -> {})) {
             hibernate.inNewTransaction(key, work);
             return;

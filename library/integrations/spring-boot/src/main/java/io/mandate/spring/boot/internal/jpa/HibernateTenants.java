@@ -1,12 +1,11 @@
 package io.mandate.spring.boot.internal.jpa;
 
-import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.election.spi.jdbc.JobTenant;
 import jakarta.persistence.EntityManagerFactory;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.sql.Connection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
@@ -122,7 +121,7 @@ public final class HibernateTenants {
     }
 
     /** Runs work with the connection of a tenant's new transaction, whichever tenant the resolver names. */
-    public void inNewTransaction(Object tenant, GuardedAction<Connection> work) throws Exception {
+    public void inNewTransaction(Object tenant, JobTenant.Work work) throws Exception {
         try (Session session = sessions.withOptions().tenantIdentifier(tenant).openSession()) {
             Transaction transaction = session.beginTransaction();
             try {

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.spi.retry.LogText;
+import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.properties.CompositeDurations;
 import io.mandate.spring.boot.internal.properties.JobSettings;
 import io.mandate.spring.boot.internal.properties.MethodProperties;
@@ -24,12 +25,12 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.StringUtils;
 
 /**
- * Warns at startup of {@code mandate.*} properties that are ignored, have an unresolved placeholder or give a duration
- * without a unit, and of misspelt environment variables and system properties. These are not errors, because profiles
- * and hosts share settings.
+ * Examines the properties {@code mandate.*} at startup. It refuses a duration without a unit, and an unresolved
+ * placeholder in the name of the election or the store. It only warns of properties that are ignored, and of misspelt
+ * environment variables and system properties, because profiles and hosts share settings.
  */
-final class PropertyWarnings implements BindHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(PropertyWarnings.class);
+final class PropertyChecks implements BindHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(PropertyChecks.class);
 
     private static final Map<String, Class<?>> SECTIONS = Map.of(
             "mandate",
@@ -51,18 +52,23 @@ final class PropertyWarnings implements BindHandler {
     /** The values of the properties that are set. */
     private final Map<String, Object> given = new TreeMap<>();
 
+    private final Set<String> unresolved = new TreeSet<>();
+    private final Map<String, String> bare = new TreeMap<>();
     private final ConfigurableBeanFactory beans;
 
-    private PropertyWarnings(ConfigurableBeanFactory beans) {
+    private PropertyChecks(ConfigurableBeanFactory beans) {
         this.beans = beans;
     }
 
-    static void log(ApplicationContext context) {
-        PropertyWarnings found =
-                new PropertyWarnings((ConfigurableBeanFactory) context.getAutowireCapableBeanFactory());
+    static void check(ApplicationContext context) {
+        PropertyChecks found = new PropertyChecks((ConfigurableBeanFactory) context.getAutowireCapableBeanFactory());
         BindHandler handler = new CompositeDurations(new IgnoreTopLevelConverterNotFoundBindHandler(found));
         SECTIONS.forEach(
                 (prefix, type) -> Binder.get(context.getEnvironment()).bind(prefix, Bindable.of(type), handler));
+        found.requireUnits();
+        if (MandateProperties.isEnabled(context.getEnvironment())) {
+            found.requireResolved(context.getBeanNamesForType(StoreProperties.class, false, false).length > 0);
+        }
         found.warnOfIdleSections(context);
         List<String> outside = context.getBeansOfType(JobSettings.class).values().stream()
                 .flatMap(jobs -> jobs.namesOutside(context.getEnvironment()).stream())
@@ -85,13 +91,12 @@ final class PropertyWarnings implements BindHandler {
         if (property != null && property.getName().equals(name)) {
             given.put(name.toString(), result);
             if (result instanceof String text && isUnresolved(text)) {
-                // The value is not logged, because a store's address can have a password.
-                LOG.warn(
-                        "placeholder-unresolved property={} consequence=\"the value is used as written; if it"
-                                + " names the election or the store, this instance may lead beside the others\"",
-                        LogText.word(name));
+                unresolved.add(name.toString());
             } else if (result instanceof Duration duration && !duration.isZero()) {
-                warnIfBare(name, CompositeDurations.textOf(name, context), duration);
+                String text = CompositeDurations.textOf(name, context);
+                if (text.matches("\\d+")) {
+                    bare.put(name.toString(), text);
+                }
             }
         }
         return result;
@@ -107,15 +112,29 @@ final class PropertyWarnings implements BindHandler {
         }
     }
 
-    /** Warns if a duration has no unit. Spring Boot reads it as milliseconds, but {@code 30} usually means seconds. */
-    private static void warnIfBare(ConfigurationPropertyName name, String text, Duration duration) {
-        if (text.matches("\\d+")) {
-            LOG.warn(
-                    "duration-without-unit property={} value={} read-as={} remedy=\"add ms or s\"",
-                    LogText.word(name),
-                    LogText.word(text),
-                    duration);
-        }
+    /** Spring Boot reads a bare number as milliseconds, but {@code 30} usually means seconds. */
+    private void requireUnits() {
+        bare.entrySet().stream().findFirst().ifPresent(property -> {
+            throw new MandateConfigurationException(
+                    "The duration " + property.getKey() + "=" + property.getValue() + " has no unit.",
+                    "Write " + property.getValue() + "s, or " + property.getValue()
+                            + "ms for what it has meant until now.");
+        });
+    }
+
+    /** The value is not shown, because a store's address can have a password. */
+    private void requireResolved(boolean usesStoreProperties) {
+        unresolved.stream()
+                .filter(name -> name.equals("mandate.election")
+                        || name.startsWith("mandate.move.")
+                        || (usesStoreProperties && name.startsWith("mandate.store.")))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw new MandateConfigurationException(
+                            "The property " + name
+                                    + " has an unresolved placeholder, so this instance could lead beside the others.",
+                            "Set its variable, or give it a default.");
+                });
     }
 
     private void warnOfIdleSections(ApplicationContext context) {
