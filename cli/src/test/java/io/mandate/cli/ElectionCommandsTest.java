@@ -376,6 +376,7 @@ class ElectionCommandsTest {
         assertThat(kiosk("--run", "bill~0of2")).contains("added none");
         assertThat(kiosk("--dismiss-all", "bill")).contains("pause");
         assertThat(kiosk("--resume", "bill", "--catch-up")).contains("not paused");
+        assertThat(kiosk("--resume", "bill", "--catch-up", "--skip")).contains("without --catch-up");
         assertThat(kiosk("--catch-up")).contains("add --resume JOB");
 
         kiosk("--pause", "bill~0of2");

@@ -113,20 +113,18 @@ class RefreshTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Billing.class, WithTransactions.class, InRefreshScope.class})
+    @ValueSource(classes = {Billing.class, WithTransactions.class})
     void aJobKeepsItsNameAndGetsTheNewSetting(Class<?> bean) {
         RUNS.clear();
-        (bean == InRefreshScope.class ? application.withUserConfiguration(bean) : application.withBean("billing", bean))
-                .run(context -> {
-                    for (int days : List.of(30, 60, 90)) {
-                        eventually(
-                                "the job runs with " + days, () -> RUNS, runs -> runs.contains("billing.bill " + days));
-                        refresh(context, "billing.days=" + (days + 30));
-                        context.getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class)
-                                .refreshAll();
-                    }
-                    assertThat(RUNS).allMatch(run -> run.startsWith("billing.bill "));
-                });
+        application.withBean("billing", bean).run(context -> {
+            for (int days : List.of(30, 60, 90)) {
+                eventually("the job runs with " + days, () -> RUNS, runs -> runs.contains("billing.bill " + days));
+                refresh(context, "billing.days=" + (days + 30));
+                context.getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class)
+                        .refreshAll();
+            }
+            assertThat(RUNS).allMatch(run -> run.startsWith("billing.bill "));
+        });
     }
 
     @Test
@@ -173,6 +171,14 @@ class RefreshTest {
         public void bill() {
             RUNS.add("plain");
         }
+    }
+
+    @Test
+    void aJobInTheRefreshScopeFailsTheStartup() {
+        application
+                .withUserConfiguration(InRefreshScope.class)
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContainingAll("scope 'refresh'", "singleton"));
     }
 
     static class WithArgument extends Billing {

@@ -123,6 +123,9 @@ public final class JobsCommand implements Callable<Integer> {
     @Option(names = "--catch-up", description = "With --resume: the slots of the pause are due, as missed slots.")
     private boolean catchUp;
 
+    @Option(names = "--skip", description = "With --resume: an exactly-once job loses the slots of the pause.")
+    private boolean skip;
+
     @Option(names = "--forget", paramLabel = "JOB", description = "Delete the status of a job that no instance has.")
     private @Nullable String forget;
 
@@ -139,6 +142,8 @@ public final class JobsCommand implements Callable<Integer> {
             throw new SettingException("--slot says which slot to retry or dismiss: add --retry JOB or --dismiss JOB");
         } else if (catchUp && resume == null) {
             throw new SettingException("--catch-up says how to resume: add --resume JOB");
+        } else if (skip && (resume == null || catchUp)) {
+            throw new SettingException("--skip says how to resume: give it with --resume JOB, and without --catch-up");
         }
         try (OpenStore open = store.open(name)) {
             return show(open);
@@ -230,7 +235,8 @@ public final class JobsCommand implements Callable<Integer> {
         } else if (pause != null) {
             return Optional.of(JobSteps.Done.of(jobs.pause(pause)));
         } else if (resume != null) {
-            return Optional.of(JobSteps.Done.of(catchUp ? jobs.resumeAndCatchUp(resume) : jobs.resume(resume)));
+            return Optional.of(JobSteps.Done.of(
+                    catchUp ? jobs.resumeAndCatchUp(resume) : skip ? jobs.resumeAndSkip(resume) : jobs.resume(resume)));
         }
         return Optional.empty();
     }

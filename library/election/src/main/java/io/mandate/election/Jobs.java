@@ -189,9 +189,20 @@ public final class Jobs {
      * Resumes a paused job with its next slot. Has no effect if the job is not paused. A job with partitions goes on
      * with the number of partitions that the running instances have; the future fails if the instances have different
      * numbers, or if no instance is running.
+     *
+     * @return a future that fails with a {@link RefusedRequestException} if slots of an exactly-once job have passed in
+     *     the pause. Call {@link #resumeAndCatchUp} or {@link #resumeAndSkip} then
      */
     public CompletableFuture<JobStatus> resume(String job) {
-        return admin.resume(job);
+        return admin.resume(job, false);
+    }
+
+    /**
+     * Resumes a job as {@link #resume} does, and skips the slots of its pause for good, also those of an exactly-once
+     * job.
+     */
+    public CompletableFuture<JobStatus> resumeAndSkip(String job) {
+        return admin.resume(job, true);
     }
 
     /**

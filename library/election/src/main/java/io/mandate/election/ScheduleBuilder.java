@@ -7,6 +7,7 @@ import io.mandate.election.internal.jobs.driver.ScheduleSettings;
 import io.mandate.election.internal.jobs.driver.Schedules;
 import io.mandate.election.internal.jobs.rules.JobPolicy;
 import io.mandate.election.internal.jobs.rules.TriggerSlots;
+import io.mandate.election.internal.shared.JobForm;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -238,7 +239,8 @@ public final class ScheduleBuilder {
                 messagesKept,
                 schedule instanceof ComputedSchedule computed && computed.slotAfter() instanceof TriggerSlots slots
                         ? Optional.of(slots.trigger())
-                        : Optional.empty());
+                        : Optional.empty(),
+                JobForm.of(work));
         JobKeys keys = new JobKeys(schedules.electionName(), name);
         return new LeaderSchedule(schedules.start(
                 new ScheduleSettings(

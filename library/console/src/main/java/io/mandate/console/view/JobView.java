@@ -184,11 +184,13 @@ public final class JobView {
             case "PAUSE" -> jobs.pause(job);
             case "RESUME" -> jobs.resume(job);
             case "RESUME_AND_CATCH_UP" -> jobs.resumeAndCatchUp(job);
+            case "RESUME_AND_SKIP" -> jobs.resumeAndSkip(job);
             case "RETRY" -> withSlot(job, jobs::retry);
             case "DISMISS" -> withSlot(job, jobs::dismiss);
             default ->
                 throw new IllegalArgumentException(
-                        "the request has no action: name RUN, PAUSE, RESUME, RESUME_AND_CATCH_UP, RETRY or DISMISS");
+                        "the request has no action: name RUN, PAUSE, RESUME, RESUME_AND_CATCH_UP,"
+                                + " RESUME_AND_SKIP, RETRY or DISMISS");
         };
     }
 

@@ -9,6 +9,7 @@ const DONE = {
   PAUSE: '% is paused.',
   RESUME: '% is resumed.',
   RESUME_AND_CATCH_UP: '% is resumed, and catches up.',
+  RESUME_AND_SKIP: '% is resumed, without the slots of its pause.',
   RETRY: 'A retry of % is requested.',
   DISMISS: '% is dismissed.',
 };
@@ -97,6 +98,12 @@ async function catchUp(job) {
   return agrees && send(job, 'RESUME_AND_CATCH_UP', 'Catch up');
 }
 
+async function skip(job) {
+  const agrees = await ask(`Resume ${titleOf(job)} and skip the slots of its pause?`, 'Resume and skip',
+    'These slots never run, also for an exactly-once job.');
+  return agrees && send(job, 'RESUME_AND_SKIP', 'Skip');
+}
+
 async function retry(job, slot) {
   const agrees = await ask(`Retry the slot of ${when(slot)}?`, 'Retry the slot', REPEATS);
   return agrees && send(slotOf(job, slot), 'RETRY', 'Retry');
@@ -122,7 +129,8 @@ const buttons = (job, ...all) => (job.may_steer ? element('div', {}, ...all.filt
 export function jobButtons(job) {
   const hasPause = job.paused || job.paused_partitions;
   return buttons(job, button(job, 'Run now', asking(job, runNow)), !job.paused && direct(job, 'PAUSE', 'Pause'),
-    hasPause && direct(job, 'RESUME', 'Resume'), hasPause && button(job, 'Catch up', asking(job, catchUp)));
+    hasPause && direct(job, 'RESUME', 'Resume'), hasPause && button(job, 'Catch up', asking(job, catchUp)),
+    hasPause && button(job, 'Skip', asking(job, skip)));
 }
 
 export function slotButtons(job, slot, mayRetry) {

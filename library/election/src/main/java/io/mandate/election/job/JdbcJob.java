@@ -18,6 +18,7 @@ import io.mandate.election.internal.jdbc.turns.PoolShare;
 import io.mandate.election.internal.jobs.driver.ElectionCheck;
 import io.mandate.election.internal.jobs.driver.RunPlaces;
 import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.internal.shared.JobForm;
 import io.mandate.election.internal.shared.integration.JobOwner;
 import io.mandate.election.internal.threads.RunPool;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
@@ -80,8 +81,8 @@ public final class JdbcJob {
         void run(JobPartition partition, JdbcPieces pieces, Instant slot) throws Exception;
     }
 
-    private record Guarded(ElectionCheck check, RunWork work)
-            implements RunWork, RunPool.Wanted, ElectionCheck.Checked {
+    private record Guarded(ElectionCheck check, JobForm form, RunWork work)
+            implements RunWork, JobForm.Declared, RunPool.Wanted, ElectionCheck.Checked {
         @Override
         public void run(Run run) throws Exception {
             work.run(run);
@@ -201,6 +202,7 @@ public final class JdbcJob {
         return workOf(
                 name,
                 watch(dataSource),
+                JobForm.ONE_TRANSACTION,
                 runs -> run -> runs.wholeOnConnection(run, connection -> work.run(connection, run.slot())));
     }
 
@@ -216,6 +218,7 @@ public final class JdbcJob {
         return workOf(
                 name,
                 watch(dataSource),
+                JobForm.PIECES,
                 runs -> run -> runs.inPiecesOnConnections(
                         run, pieces -> work.run(JobPartition.of(run), onConnections(pieces), run.slot())));
     }
@@ -239,7 +242,8 @@ public final class JdbcJob {
         };
     }
 
-    private static RunWork workOf(String name, WatchedDataSource dataSource, Function<GuardedRuns, RunWork> inRuns) {
+    private static RunWork workOf(
+            String name, WatchedDataSource dataSource, JobForm form, Function<GuardedRuns, RunWork> inRuns) {
         JdbcGuard guard = GuardedRuns.guardOf(name, JdbcGuard.on(dataSource.unwatched()));
         if (!PREPARED.contains(dataSource.unwatched())) {
             guard.createTables();
@@ -252,6 +256,8 @@ public final class JdbcJob {
             }
         };
         return new Guarded(
-                JobOwner.read(name, guard).check(), inRuns.apply(new GuardedRuns(guard, dataSource, transactions)));
+                JobOwner.read(name, guard).check(),
+                form,
+                inRuns.apply(new GuardedRuns(guard, dataSource, transactions)));
     }
 }

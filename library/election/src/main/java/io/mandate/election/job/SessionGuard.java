@@ -1,5 +1,6 @@
 package io.mandate.election.job;
 
+import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
@@ -13,6 +14,7 @@ import io.mandate.election.internal.jdbc.sessions.SessionOptions;
 import io.mandate.election.internal.jdbc.sql.SqlName;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.shared.CallerWarning;
+import io.mandate.election.internal.shared.JobForm;
 import io.mandate.election.spi.jdbc.SessionUse;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.jdbc.ThreadScope;
@@ -179,9 +181,18 @@ public final class SessionGuard {
 
     /** Returns work for a schedule, which runs the given work under this guard. */
     public RunWork around(RunWork work) {
-        Objects.requireNonNull(work, "work");
-        return run -> {
-            try (var _ = enter(run.term());
+        return new Guarded(this, Objects.requireNonNull(work, "work"));
+    }
+
+    private record Guarded(SessionGuard guard, RunWork work) implements RunWork, JobForm.Declared {
+        @Override
+        public JobForm form() {
+            return JobForm.OWN_TRANSACTIONS;
+        }
+
+        @Override
+        public void run(Run run) throws Exception {
+            try (var _ = guard.enter(run.term());
                     var _ = GuardedSessions.coverCommonPool(run)) {
                 try {
                     work.run(run);
@@ -189,7 +200,7 @@ public final class SessionGuard {
                     throw GuardedSessions.explained(run.term(), failure);
                 }
             }
-        };
+        }
     }
 
     /**

@@ -11,6 +11,7 @@ import io.mandate.spring.boot.GuardedJobTest.Database;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -224,7 +225,7 @@ class OtherThreadsTest {
                 write(shared, "born");
                 ofRun.set(term);
             });
-            replace(ofRun.get());
+            replace(Objects.requireNonNull(ofRun.get()));
 
             write(shared, "shared");
             write(way("runAsync"), "common");

@@ -139,9 +139,17 @@ public final class WholeJobs {
         });
     }
 
-    public CompletableFuture<JobStatus> resume(String job) {
+    public CompletableFuture<JobStatus> resume(String job, boolean maySkip) {
         return toRun(job, (found, names) -> {
             Instant now = admin.now();
+            if (!maySkip
+                    && names.stream()
+                            .map(found.partitions().records()::get)
+                            .anyMatch(record -> Steering.losesSlotsOfPause(record, now))) {
+                throw new RefusedRequestException(
+                        "slots of the exactly-once job '" + job
+                                + "' have passed in its pause: say whether to catch up on them (--catch-up), or to skip them for good (--skip)");
+            }
             return admin.steerAll(
                     names, (name, stored) -> stored.with(stored.control().resume(now)));
         });

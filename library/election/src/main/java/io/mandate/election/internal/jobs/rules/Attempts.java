@@ -108,6 +108,32 @@ public final class Attempts {
                 : cutOff(countsOnce ? Steering.joined(job, cut) : job, cut, now, false);
     }
 
+    /**
+     * Gives up a slot that another form of the job has begun, whose work this form would repeat; empty if none is left.
+     */
+    Optional<JobStep.Note> ofOtherForm(JobRecord job, Instant now) {
+        Progress progress = job.progress();
+        if (progress.running().isPresent()) {
+            JobRun run = progress.running().get();
+            JobRun cut = JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, "the job has changed its form");
+            return Optional.of(
+                    job.unfinished().waits() == Wait.BEFORE_WORK
+                            ? abandoned(job, run, now)
+                            : then(job, cut, now, Optional.empty()));
+        }
+        return progress.repeat()
+                .filter(repeat -> repeat.attempt() > 1)
+                .map(repeat -> notRepeated(job.with(progress.withRepeat(Optional.empty())), repeat, false))
+                .or(() -> job.unfinished().extras().stream()
+                        .filter(extra -> extra.repeat().attempt() > 1)
+                        .findFirst()
+                        .map(extra -> notRepeated(job, extra.repeat(), extra.requested())));
+    }
+
+    private static JobStep.Note notRepeated(JobRecord job, Repeat next, boolean requested) {
+        return givenUp(job, new GivenUp(next.slot(), requested, next.attempt() - 1), false, Optional.empty());
+    }
+
     /** Records a run that was interrupted at the drain timeout. */
     public JobStep.Note drained(JobRecord job, JobRun run, Instant now) {
         return cutOff(job, run, now, true);

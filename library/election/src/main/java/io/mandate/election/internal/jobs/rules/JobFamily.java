@@ -10,6 +10,7 @@ import io.mandate.election.internal.jobs.stored.JobRecord.Holder;
 import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
 import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
 import io.mandate.election.internal.jobs.stored.Unfinished;
+import io.mandate.election.internal.shared.JobForm;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -65,7 +66,7 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
     /** Returns the job's own record for a job that has partitions from its beginning. */
     public static JobRecord placeholder(int count, Instant since) {
         return new JobRecord(
-                new Holder("", 0, textOf(count)),
+                new Holder("", 0, textOf(count), JobForm.UNKNOWN),
                 Control.NONE.pause(Instant.EPOCH),
                 Progress.since(since),
                 Totals.NONE,

@@ -3,6 +3,7 @@ package io.mandate.election.internal.jobs.rules;
 import io.mandate.election.FailedRuns;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Schedule;
+import io.mandate.election.internal.shared.JobForm;
 import io.mandate.election.spi.trigger.JobTrigger;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,7 +27,8 @@ public record JobPolicy(
         int attemptsMax,
         boolean startsAtOnce,
         Duration messagesKept,
-        Optional<JobTrigger> trigger) {
+        Optional<JobTrigger> trigger,
+        JobForm form) {
     private static final Duration TOLERANCE_MAX = Duration.ofDays(1);
 
     /**

@@ -14,6 +14,7 @@ import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
 import io.mandate.election.internal.jobs.stored.Repeat;
 import io.mandate.election.internal.jobs.stored.SlotRecord;
 import io.mandate.election.internal.jobs.stored.Unfinished;
+import io.mandate.election.internal.shared.JobForm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -142,6 +143,10 @@ public final class JobRules {
         Progress progress = job.progress();
         if (!isBelieved(progress.through(), now)) {
             return JobStep.Note.of(job.with(Progress.since(now)).with(Unfinished.Wait.NONE));
+        } else if (job.holder().form() != policy.form()) {
+            boolean isChanged = job.holder().form() != JobForm.UNKNOWN && policy.form() != JobForm.UNKNOWN;
+            return (isChanged ? attempts.ofOtherForm(job, now) : Optional.<JobStep.Note>empty())
+                    .orElseGet(() -> JobStep.Note.of(job.with(policy.form())));
         } else if (progress.running().isPresent()) {
             return attempts.abandoned(job, progress.running().get(), now);
         }
@@ -166,6 +171,7 @@ public final class JobRules {
         Progress progress = job.progress();
         boolean lacksSlot = progress.next().isEmpty() && progress.repeat().isEmpty();
         return policy.trigger().isPresent()
+                && job.holder().form() == policy.form()
                 && progress.running().isEmpty()
                 && !job.control().paused()
                 && isBelieved(progress.through(), now)

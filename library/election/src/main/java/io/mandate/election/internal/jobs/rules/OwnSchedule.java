@@ -63,7 +63,8 @@ final class OwnSchedule {
                 && claim.map(SlotRecord::slot).filter(this::isOfOtherTimes).isPresent()) {
             progress = progress.withStretches(List.of(new Stretch(ScheduleText.NONE, since)));
         }
-        return new JobRecord(new Holder("", 0, text), Control.NONE, progress, Totals.NONE, Unfinished.NONE);
+        return new JobRecord(
+                new Holder("", 0, text, policy.form()), Control.NONE, progress, Totals.NONE, Unfinished.NONE);
     }
 
     /** Whether a slot is on a whole second, as cron slots are, but is not a slot of this schedule. */

@@ -145,6 +145,18 @@ public final class Steering {
                         List.of(), List.of(), job.unfinished().givenUpCount(), Unfinished.Wait.NONE, PieceNotes.NONE));
     }
 
+    /** Whether an exactly-once job would lose slots for good if it went on with its next one. */
+    public static boolean losesSlotsOfPause(JobRecord job, Instant now) {
+        String schedule = job.holder().schedule();
+        if (!job.control().paused() || !job.holder().form().isExactlyOnce() || ScheduleText.isDelay(schedule)) {
+            return false;
+        }
+        Instant since = job.control().pausedSince().orElse(job.progress().through());
+        return ScheduleText.slotsOf(schedule)
+                .map(slots -> !slots.apply(since).isAfter(now))
+                .orElse(true);
+    }
+
     /**
      * Returns a paused record resumed, with all slots after {@code last} due, even if a leader has counted them as
      * skipped. The slots of the pause up to then stay skipped.

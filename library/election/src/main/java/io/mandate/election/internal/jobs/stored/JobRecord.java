@@ -4,6 +4,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.UnfinishedSlots;
+import io.mandate.election.internal.shared.JobForm;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -27,8 +28,9 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
      * @param election the term's election, which is the job's own election if the job is spread
      * @param token 0 if no term has taken the job yet
      * @param schedule the schedule that is in force: see {@code ScheduleText}
+     * @param form the form in which the unfinished slots were begun
      */
-    public record Holder(String election, long token, String schedule) {}
+    public record Holder(String election, long token, String schedule, JobForm form) {}
 
     /**
      * A past period in which the job had another schedule, or none. It begins where the previous stretch ends.
@@ -146,7 +148,8 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
 
     /** Returns the job as owned by another term. */
     public JobRecord heldBy(String election, long token) {
-        return new JobRecord(new Holder(election, token, holder.schedule), control, progress, totals, unfinished);
+        return new JobRecord(
+                new Holder(election, token, holder.schedule, holder.form), control, progress, totals, unfinished);
     }
 
     /** Removes the running or planned attempt of an ended run's slot, unless that attempt is later than the run. */
@@ -160,7 +163,20 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
 
     public JobRecord scheduledBy(String schedule) {
         return new JobRecord(
-                new Holder(holder.election, holder.token, schedule), control, progress, totals, unfinished);
+                new Holder(holder.election, holder.token, schedule, holder.form),
+                control,
+                progress,
+                totals,
+                unfinished);
+    }
+
+    public JobRecord with(JobForm form) {
+        return new JobRecord(
+                new Holder(holder.election, holder.token, holder.schedule, form),
+                control,
+                progress,
+                totals,
+                unfinished);
     }
 
     public JobRecord with(Control changed) {

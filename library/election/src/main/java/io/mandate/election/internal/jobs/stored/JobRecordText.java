@@ -8,6 +8,7 @@ import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
 import io.mandate.election.internal.jobs.stored.JobRecord.Stretch;
 import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
 import io.mandate.election.internal.jobs.stored.Repeat.Tally;
+import io.mandate.election.internal.shared.JobForm;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ public final class JobRecordText {
     private static final String LOST = "lost-1";
     private static final String HAND_OVERS = "hand-overs-1";
 
+    private static final String FORM = "form-1";
     private static final String ABSENT = "-";
     private static final int SHOWN_CHARS_MAX = 60;
 
@@ -77,6 +79,9 @@ public final class JobRecordText {
                 job.holder().election(),
                 job.holder().token(),
                 job.holder().schedule());
+        if (job.holder().form() != JobForm.UNKNOWN) {
+            line(text, FORM, job.holder().form());
+        }
         line(text, "control", control.paused() ? "paused" : "active", control.resumed(), control.requested());
         list(text, "pauses", control.pauses(), pause -> Stream.of(pause.from(), pause.until()));
         line(text, "progress", progress.through(), progress.idleSince(), progress.next());
@@ -196,7 +201,13 @@ public final class JobRecordText {
         Fields progress = line.apply("progress").orElseThrow();
         Fields totals = line.apply("totals").orElseThrow();
         return new JobRecord(
-                new Holder(holder.text(), holder.number(), holder.text()),
+                new Holder(
+                        holder.text(),
+                        holder.number(),
+                        holder.text(),
+                        line.apply(FORM)
+                                .map(form -> JobForm.valueOf(form.text()))
+                                .orElse(JobForm.UNKNOWN)),
                 control.control(line.apply("pauses"), line.apply(RETRIES), line.apply(SHARED_REQUEST)),
                 new Progress(
                         progress.time(),

@@ -14,6 +14,7 @@ import io.mandate.election.internal.jobs.rules.JobStep;
 import io.mandate.election.internal.jobs.rules.WorkReport;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
+import io.mandate.election.internal.shared.JobForm;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.spi.trigger.JobTrigger;
 import io.mandate.election.store.Entry;
@@ -96,7 +97,8 @@ final class Script {
                 3,
                 false,
                 Duration.ofDays(7),
-                trigger);
+                trigger,
+                JobForm.UNKNOWN);
         return on(new JobsEvent.Opened(
                 new JobSpec(job, job, job + "/slot", policy, Duration.ofSeconds(1), true, false, false), isReady));
     }

@@ -11,6 +11,7 @@ import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.internal.jobs.stored.Repeat;
 import io.mandate.election.internal.jobs.stored.Times;
+import io.mandate.election.internal.shared.JobForm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,7 +51,8 @@ class AttemptsTest {
                 Integer.MAX_VALUE,
                 false,
                 DAY,
-                Optional.empty()));
+                Optional.empty(),
+                JobForm.UNKNOWN));
     }
 
     private JobRecord created() {

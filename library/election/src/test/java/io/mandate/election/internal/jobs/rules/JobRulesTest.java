@@ -12,6 +12,7 @@ import io.mandate.election.SkippedSlots.Reason;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.internal.jobs.stored.SlotRecord;
+import io.mandate.election.internal.shared.JobForm;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +52,8 @@ class JobRulesTest {
                 2,
                 false,
                 Duration.ofDays(7),
-                Optional.empty()));
+                Optional.empty(),
+                JobForm.UNKNOWN));
         SlotRecord last = new SlotRecord(slot, 1, Optional.of(slot).filter(any -> finished));
         job = rules.current(Optional.empty(), Optional.of(last), now, now);
         ran.clear();

@@ -7,6 +7,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.internal.jobs.rules.JobRuns;
 import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.shared.JobForm;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +22,7 @@ class RunHistoryTest {
     private static final Instant SATURDAY = Instant.parse("2027-01-02T00:00:00Z");
 
     private JobRecord job = new JobRecord(
-            new JobRecord.Holder("shop", 1, "every PT1S"),
+            new JobRecord.Holder("shop", 1, "every PT1S", JobForm.UNKNOWN),
             Control.NONE,
             JobRecord.Progress.since(SATURDAY),
             JobRecord.Totals.NONE,

@@ -141,9 +141,10 @@ public final class MandateEndpoint {
      * Steers a job, whichever instance leads, and returns the job's status. Requires the same access as
      * {@link #resign}.
      *
-     * @param action {@code run}, {@code pause}, {@code resume}, {@code resume-and-catch-up}, {@code retry},
-     *     {@code dismiss} or {@code dismiss-all}. A retry takes the latest unfinished slot. {@code dismiss} takes the
-     *     only slot that is unfinished or has lost pieces. Over HTTP, {@code slot} can name one
+     * @param action {@code run}, {@code pause}, {@code resume}, {@code resume-and-catch-up}, {@code resume-and-skip},
+     *     {@code retry}, {@code dismiss} or {@code dismiss-all}. A retry takes the latest unfinished slot.
+     *     {@code dismiss} takes the only slot that is unfinished or has lost pieces. Over HTTP, {@code slot} can name
+     *     one
      */
     @WriteOperation
     public Map<String, Object> steer(@Selector String action, String election, String job) {
@@ -159,13 +160,14 @@ public final class MandateEndpoint {
             case "run" -> jobs.runNow(job);
             case "pause" -> jobs.pause(job);
             case "resume" -> jobs.resume(job);
+            case "resume-and-skip" -> jobs.resumeAndSkip(job);
             case "resume-and-catch-up" -> jobs.resumeAndCatchUp(job);
             case "retry" -> jobs.retry(job, slot == null ? latestUnfinished(jobs, job) : parse(slot));
             case "dismiss" -> jobs.dismiss(job, slot == null ? onlyUndone(jobs, job) : parse(slot));
             case "dismiss-all" -> jobs.dismissAll(job);
             default ->
                 throw invalid("'" + action + "' is none of the actions run, pause and resume,"
-                        + " or resume-and-catch-up, retry, dismiss and dismiss-all");
+                        + " or resume-and-catch-up, resume-and-skip, retry, dismiss and dismiss-all");
         }));
     }
 

@@ -20,9 +20,6 @@ public final class JobNames {
     /** How much of a longer name stays. It leaves room for the hash, and for the suffix of a partition. */
     private static final int TAIL_BYTES_MAX = 100;
 
-    /** The scope of Spring Cloud, which has one object of a bean at a time. */
-    private static final String REFRESH_SCOPE = "refresh";
-
     private JobNames() {}
 
     /** Returns {@code bean.method}. A name that is too long is shortened to a hash and its end. */
@@ -51,15 +48,15 @@ public final class JobNames {
      * Returns the bean after which the jobs of an object are named.
      *
      * @param name the name under which Spring initialises the object
-     * @throws MandateConfigurationException if an instance can have several objects of that name. Instances could then
-     *     have different ones, and nothing would tell their jobs apart
+     * @throws MandateConfigurationException if an instance can have several objects of that name, or none, as after a
+     *     refresh. Instances could then have different ones, and nothing would tell their jobs apart
      */
     public static String beanOf(ConfigurableListableBeanFactory beans, String name, Class<?> type, Method job) {
         String target = ScopedProxyUtils.getTargetBeanName(name);
         String defined = beans.containsBeanDefinition(target) ? target : name;
         if (beans.containsBeanDefinition(defined)) {
             String scope = beans.getMergedBeanDefinition(defined).getScope();
-            if (beans.isSingleton(defined) || REFRESH_SCOPE.equals(scope)) {
+            if (beans.isSingleton(defined)) {
                 return name;
             }
             throw hasSeveralObjects("Bean '" + withoutScope(name) + "' has the scope '" + scope + "'", job);
@@ -85,7 +82,7 @@ public final class JobNames {
         return new MandateConfigurationException(
                 reason + ", so the leader may lack the object whose job " + ClassUtils.getQualifiedMethodName(job)
                         + " is due.",
-                "Make the bean a singleton. For a job of each tenant, loop over the tenants in one job, or schedule"
+                "Make the bean a singleton, which may inject the scoped one. For a job of each tenant, loop over the tenants in one job, or schedule"
                         + " LeaderTasks.guarded(name, task) with a name for each, on all instances.");
     }
 }

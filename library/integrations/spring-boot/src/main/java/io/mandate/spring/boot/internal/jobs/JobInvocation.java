@@ -5,6 +5,7 @@ import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.election.internal.run.Lasting;
 import io.mandate.election.internal.run.RunContext;
+import io.mandate.election.internal.shared.JobForm;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.jdbc.ThreadScope;
@@ -15,7 +16,7 @@ import java.lang.reflect.UndeclaredThrowableException;
 import org.springframework.util.ReflectionUtils;
 
 /** The way of each run of a job: to its thread, into its term, under its guard, and to its body. Thread-safe. */
-final class JobInvocation implements RunWork {
+final class JobInvocation implements RunWork, JobForm.Declared {
     final JobDefinition job;
     final GuardReports.Report report;
 
@@ -27,6 +28,14 @@ final class JobInvocation implements RunWork {
                     case JobGuard.Session _ -> Form.SESSION;
                     case JobGuard.Transaction _ -> Form.EXACTLY_ONCE;
                 });
+    }
+
+    @Override
+    public JobForm form() {
+        return switch (job.guard()) {
+            case JobGuard.Transaction once -> once.inPieces() ? JobForm.PIECES : JobForm.ONE_TRANSACTION;
+            case JobGuard.None _, JobGuard.Session _ -> JobForm.OWN_TRANSACTIONS;
+        };
     }
 
     @Override

@@ -225,7 +225,6 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
     private void addScheduled(String name, Class<?> type, Method method, LeaderOnly annotation) {
         if (JobProcessor.isInstalled(beans)) {
             var _ = JobNames.beanOf(beans, name, type, method);
-            beans.getBean(RefreshedJobs.class).add(name);
         }
         if (beans.containsSingleton(name) && AsyncCalls.isAsynchronous(beans.getBean(name), method)) {
             throw new MandateConfigurationException(

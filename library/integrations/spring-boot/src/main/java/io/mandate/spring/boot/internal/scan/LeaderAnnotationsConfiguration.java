@@ -93,11 +93,6 @@ public class LeaderAnnotationsConfiguration {
     }
 
     @Bean
-    RefreshedJobs mandateRefreshedJobs(ConfigurableListableBeanFactory beans) {
-        return new RefreshedJobs(beans);
-    }
-
-    @Bean
     ScheduledJobs mandateScheduledJobs(
             ApplicationContext context, JobDefaults defaults, ConfigurableListableBeanFactory beans) {
         return new ScheduledJobs(context, defaults, candidatesOf(beans));
