@@ -107,7 +107,7 @@ class PropertiesTest {
     @ValueSource(
             strings = {
                 "mandate.drain-timeout=30",
-                "mandate.elections.shop.drain-timeout=30000",
+                "mandate.elections.shop.drain-timeout=3600",
                 "mandate.guard.retention-age=7"
             })
     void aDurationWithoutAUnitStopsTheStart(String property) {

@@ -5,6 +5,7 @@ import io.mandate.spring.boot.GuardedJob;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.verify.programs.Applications;
 import io.mandate.verify.programs.Programs;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -90,7 +91,7 @@ class ReadingTasks {
     }
 
     @GuardedJob(name = "frequent", fixedRate = "PT0.5S")
-    void frequent(Pieces pieces) {
+    void frequent(Instant slot, Pieces pieces) {
         pieces.once("bill", () -> jdbc.update(Shop.BOOK, "frequent", "an invoice"));
         if (!isExporting.getAndSet(true)) {
             var _ = beginExport(NEXT_SLOT_IS_OVER);

@@ -94,7 +94,7 @@ final class PropertyChecks implements BindHandler {
                 unresolved.add(name.toString());
             } else if (result instanceof Duration duration && !duration.isZero()) {
                 String text = CompositeDurations.textOf(name, context);
-                if (text.matches("\\d+")) {
+                if (text.matches("\\d+") && !text.endsWith("000")) {
                     bare.put(name.toString(), text);
                 }
             }
@@ -112,7 +112,7 @@ final class PropertyChecks implements BindHandler {
         }
     }
 
-    /** Spring Boot reads a bare number as milliseconds, but {@code 30} usually means seconds. */
+    /** Spring Boot reads a bare number as milliseconds, but {@code 30} usually means seconds. Whole thousands pass. */
     private void requireUnits() {
         bare.entrySet().stream().findFirst().ifPresent(property -> {
             throw new MandateConfigurationException(
