@@ -1,20 +1,26 @@
 package io.mandate.election;
 
 import static io.mandate.election.VirtualCandidates.DRAIN_TIMEOUT;
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.internal.shared.integration.ElectionShutdown;
+import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.testkit.internal.StoppedTerm;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +59,26 @@ class TasksAtHandOverTest {
 
     private void runJobWithTask(boolean isSpread) {
         runJob(isSpread, () -> SessionGuard.handOver(() -> "shipped"));
+    }
+
+    @Test
+    void theTermLastsUntilAThreadThatWasBornInTheRunHasClosedItsConnection() throws Exception {
+        DataSource database = JdbcJob.watch(JdbcConnectionPool.create("jdbc:h2:mem:", "", ""));
+        runJob(false, () -> {
+            FutureTask<Connection> borrows = new FutureTask<>(database::getConnection);
+            Thread.startVirtualThread(borrows);
+            Connection open = eventually("the thread has borrowed", () -> borrows, FutureTask::isDone)
+                    .resultNow();
+            return () -> {
+                open.close();
+                return "closed";
+            };
+        });
+        var _ = leader.resign();
+
+        assertThat(leadsAfter(MOMENT)).isTrue();
+        tasks.getFirst().call();
+        assertThat(leadsAfter(MOMENT)).isFalse();
     }
 
     private boolean leadsAfter(Duration time) {

@@ -3,6 +3,7 @@ package io.mandate.spring.boot;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.mandate.election.Election;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
@@ -44,6 +45,19 @@ class CallsWithoutLeaderTest {
         }
 
         assertThat(only.getBean(AtomicInteger.class)).hasValue(50);
+    }
+
+    @Test
+    void aFollowerDoesNotRelyForLongOnALeaderThatItHasSeen() {
+        instances.leader("", AtomicInteger.class, Orders.class);
+        ApplicationContext follower = instances.start("", AtomicInteger.class, Orders.class);
+        follower.getBean(Orders.class).ship();
+        follower.getBean(PausableStore.class).pause();
+
+        eventually(
+                "a call throws",
+                () -> catchThrowable(follower.getBean(Orders.class)::ship) instanceof NotLeaderException);
+        follower.getBean(PausableStore.class).resume();
     }
 
     @Test

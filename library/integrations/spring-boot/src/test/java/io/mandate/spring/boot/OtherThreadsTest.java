@@ -235,6 +235,20 @@ class OtherThreadsTest {
     }
 
     @Test
+    void aSharedThreadStillWritesWhereTheGuardHasNoTables() throws Exception {
+        app = instances.start(
+                "mandate.jobs.enabled=false mandate.guard.create-tables=false",
+                CapturedJobs.class,
+                Database.class,
+                Work.class);
+        jdbc = app.getBean(JdbcTemplate.class);
+
+        run("session", 1, term -> write(way("runAsync"), "request"));
+
+        assertThat(rows()).containsExactly("request");
+    }
+
+    @Test
     void requestsBesideAReplacedRunWriteAlsoOnAnExecutorWhoseThreadItHasStarted() throws Exception {
         run("session", 1, term -> {
             write(way("pool bean"), "born");

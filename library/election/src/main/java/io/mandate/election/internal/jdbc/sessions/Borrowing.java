@@ -9,8 +9,9 @@ import javax.sql.DataSource;
  * A connection as its pool has lent it.
  *
  * @param again borrows another connection in the same way, without a guard
+ * @param isShared whether the thread may work for others than the job, whose work must not fail while the leader leads
  */
-record Borrowing(Connection connection, DataSource source, Connections again) {
+record Borrowing(Connection connection, DataSource source, Connections again, boolean isShared) {
     /** Opens a second connection for the guard's own statements, while this one is held. */
     Connection second() throws SQLException {
         Connection spare = SpareConnections.besideExhausted(source, () -> SpareConnections.roleOf(connection));

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class GuardedConnection {
 
     private final List<TermSessions> guards;
     private final Borrowing borrowing;
+    private final Callable<?> closed;
     private final Connection real;
     private final EarlySettings early;
     private final ReentrantLock lock = new ReentrantLock();
@@ -45,7 +47,9 @@ final class GuardedConnection {
     private volatile boolean hasChosenSchema;
     private volatile @Nullable Protection protection;
 
-    GuardedConnection(List<TermSessions> guards, Borrowing borrowing) {
+    /** @param closed is called when the connection has lost its protection for good */
+    GuardedConnection(List<TermSessions> guards, Borrowing borrowing, Callable<?> closed) {
+        this.closed = closed;
         this.guards = guards;
         this.borrowing = borrowing;
         this.real = borrowing.connection();
@@ -69,6 +73,7 @@ final class GuardedConnection {
             if (name.equals("close")) {
                 release();
                 isSettled = true;
+                var _ = closed.call();
             } else if (name.equals("setReadOnly") && protection != null) {
                 if (!protection.yieldsToSetReadOnly()) {
                     protection.setReadOnly((Boolean) arguments[0]);

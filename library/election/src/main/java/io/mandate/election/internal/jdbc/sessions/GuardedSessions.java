@@ -35,7 +35,7 @@ public final class GuardedSessions implements RunGuard {
                     + " there",
             "schedule it in Unguarded.run; if it is another step, schedule that step without a common wrapper");
 
-    private static final GuardedSessions NONE = new GuardedSessions(List.of(), Set.of());
+    private static final GuardedSessions NONE = new GuardedSessions(List.of(), Set.of(), false);
 
     /** One element for each term of the nested calls, the outermost first. */
     private final List<TermSessions> guards;
@@ -43,7 +43,11 @@ public final class GuardedSessions implements RunGuard {
     /** The kinds of the delayed tasks that have led to this thread's task, including that task. */
     private final Set<Class<?>> delayed;
 
-    private GuardedSessions(List<TermSessions> guards, Set<Class<?>> delayed) {
+    /** Whether the thread has these guards by its birth or its pool, and so may work for others than the job. */
+    private final boolean isShared;
+
+    private GuardedSessions(List<TermSessions> guards, Set<Class<?>> delayed, boolean isShared) {
+        this.isShared = isShared;
         this.guards = List.copyOf(guards);
         this.delayed = Set.copyOf(delayed);
     }
@@ -66,7 +70,7 @@ public final class GuardedSessions implements RunGuard {
         List<TermSessions> all = new ArrayList<>(outer.guards);
         all.add(added);
         Runnable endOfOvertime = isWithinLock ? TermAccess.stateOf(term).allowOvertime() : () -> {};
-        return new GuardedSessions(all, outer.delayed)
+        return new GuardedSessions(all, outer.delayed, false)
                 .enter(RunContext.current())
                 .andThen(() -> {
                     endOfOvertime.run();
@@ -123,7 +127,7 @@ public final class GuardedSessions implements RunGuard {
                 .filter(guard -> guard.term == term && !term.election().endsWith("/jobs/" + run.job()))
                 .findFirst()
                 .map(guard -> OtherThreads.coverCommonPool(
-                        term, new GuardedSessions(List.of(guard), Set.of()), guard.options.logins()::has))
+                        term, new GuardedSessions(List.of(guard), Set.of(), true), guard.options.logins()::has))
                 .orElse(ThreadScope.NONE);
     }
 
@@ -132,7 +136,7 @@ public final class GuardedSessions implements RunGuard {
         return () -> {
             List<TermSessions> left =
                     guards.stream().filter(TermSessions::coversItsThreads).toList();
-            return left.isEmpty() ? null : new GuardedSessions(left, Set.of());
+            return left.isEmpty() ? null : new GuardedSessions(left, Set.of(), true);
         };
     }
 
@@ -154,12 +158,18 @@ public final class GuardedSessions implements RunGuard {
         }
         GuardedSessions ofTask = isDelayed ? after(submission.kind()) : this;
         Terms giver = RunContext.current().terms();
-        Callable<T> awaited = () -> {
-            RunContext taker = RunContext.current();
-            try (var _ = ofTask.enter(taker.with(taker.terms().forTaskOf(giver)))) {
-                return task.call();
-            }
-        };
+        return awaited(
+                () -> {
+                    RunContext taker = RunContext.current();
+                    try (var _ = ofTask.enter(taker.with(taker.terms().forTaskOf(giver)))) {
+                        return task.call();
+                    }
+                },
+                submission);
+    }
+
+    private <T extends @Nullable Object> Callable<T> awaited(Callable<T> task, TaskSubmission submission) {
+        Callable<T> awaited = task;
         for (TermSessions guard : guards) {
             awaited = TermAccess.stateOf(guard.term).awaited(awaited, submission);
         }
@@ -169,7 +179,7 @@ public final class GuardedSessions implements RunGuard {
     private GuardedSessions after(Class<?> delayedTask) {
         Set<Class<?>> chain = new HashSet<>(delayed);
         chain.add(delayedTask);
-        return new GuardedSessions(guards, chain);
+        return new GuardedSessions(guards, chain, false);
     }
 
     /**
@@ -182,9 +192,12 @@ public final class GuardedSessions implements RunGuard {
             guard.requireNoRefusal();
         }
         Connection real = outside(open);
-        return guards.stream().allMatch(TermSessions::isLifted)
-                ? real
-                : new GuardedConnection(guards, new Borrowing(real, source, () -> outside(open))).proxy;
+        if (guards.stream().allMatch(TermSessions::isLifted)) {
+            return real;
+        }
+        // No hand-over waits for a shared thread, so it waits for its connection, which a successor would end.
+        Callable<?> closed = isShared ? awaited(() -> real, TaskSubmission.undelayed(Duration.ZERO)) : () -> real;
+        return new GuardedConnection(guards, new Borrowing(real, source, () -> outside(open), isShared), closed).proxy;
     }
 
     /** Makes a call in which this thread borrows connections without a session guard. */

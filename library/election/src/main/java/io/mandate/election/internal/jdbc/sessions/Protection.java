@@ -63,19 +63,24 @@ final class Protection {
                 guard.requireNoRefusal();
                 if (!guard.isLifted()) {
                     SessionUse use = protect(guard, home);
-                    isNeeded |= use != SessionUse.REPLICA;
-                    guard.options.observer().accept(borrowing.source(), use);
+                    if (use != null) {
+                        isNeeded |= use != SessionUse.REPLICA;
+                        guard.options.observer().accept(borrowing.source(), use);
+                    }
                 }
             }
         } catch (SQLFeatureNotSupportedException reason) {
-            throw SessionFence.unfit(reason);
+            if (!borrowing.isShared()) {
+                throw SessionFence.unfit(reason);
+            }
         } catch (SQLException | RuntimeException failure) {
             hasFailed = true;
             throw failure;
         }
     }
 
-    private SessionUse protect(TermSessions guard, @Nullable String home) throws SQLException {
+    /** Returns null for the session of a shared thread that cannot be fenced, which then stays as it is. */
+    private @Nullable SessionUse protect(TermSessions guard, @Nullable String home) throws SQLException {
         if (ReadOnlySession.includes(login)) {
             return SessionUse.READ_ONLY;
         }
@@ -94,6 +99,9 @@ final class Protection {
             }
             return SessionUse.FENCED;
         } else if (verdict instanceof Verdict.Unprivileged unprivileged) {
+            if (borrowing.isShared()) {
+                return null;
+            }
             readOnly = ReadOnlySession.begin(borrowing.connection(), login, unprivileged.lack());
             return SessionUse.READ_ONLY;
         }

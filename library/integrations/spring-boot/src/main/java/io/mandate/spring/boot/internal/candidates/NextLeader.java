@@ -18,11 +18,15 @@ final class NextLeader {
     private static final long POLL_MILLIS = 20;
     private static final long POLL_MILLIS_AFTER_WAIT = 1_000;
 
+    /** How long a call relies on a leader that was found earlier. */
+    private static final long KNOWN_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
     /** The search for the leader that follows this instance's start, or its latest term. */
     private static final class Search {
         final AtomicBoolean hasBegun = new AtomicBoolean();
         final CompletableFuture<Boolean> wait = new CompletableFuture<>();
         volatile boolean hasFoundOther;
+        volatile long foundNanos;
 
         /** The token of that term; 0 if there was none. */
         final long ownToken;
@@ -59,9 +63,19 @@ final class NextLeader {
         return search.hasFoundOther;
     }
 
-    /** Waits if this instance campaigns and has no term, unless an earlier wait since its last term has ended. */
+    /** Returns the present search, which is a new one if the last has found its leader too long ago. */
+    private synchronized Search recentSearch() {
+        if (search.wait.isDone() && search.hasFoundOther && System.nanoTime() - search.foundNanos > KNOWN_NANOS_MAX) {
+            search = new Search(search.ownToken);
+        }
+        return search;
+    }
+
+    /**
+     * Waits if this instance campaigns and has no term, unless it knows a leader, or an earlier wait has found none.
+     */
     void await(BooleanSupplier hasTerm) {
-        Search present = search;
+        Search present = recentSearch();
         Election joined = election;
         if (joined != null && !hasTerm.getAsBoolean()) {
             if (present.hasBegun.compareAndSet(false, true)) {
@@ -73,23 +87,21 @@ final class NextLeader {
     }
 
     private void lookForOther(Election joined, Search present) {
-        long pauseMillis = present.wait.isDone() ? POLL_MILLIS_AFTER_WAIT : POLL_MILLIS;
-        var _ = joined.leader()
-                .whenCompleteAsync(
-                        (leader, failure) -> {
-                            Optional<Leader> later = failure == null
-                                    ? leader.filter(any -> any.token() != present.ownToken)
-                                    : Optional.empty();
-                            present.hasFoundOther |= later.isPresent();
-                            // A leader with this instance's name may be another instance, but also this one, or its
-                            // dead predecessor.
-                            if (later.filter(any -> !any.candidate().equals(joined.candidate()))
-                                    .isPresent()) {
-                                present.wait.complete(true);
-                            } else if (present == search) {
-                                lookForOther(joined, present);
-                            }
-                        },
-                        CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS));
+        var _ = joined.leader().whenComplete((leader, failure) -> {
+            Optional<Leader> later =
+                    failure == null ? leader.filter(any -> any.token() != present.ownToken) : Optional.empty();
+            if (later.isPresent()) {
+                present.foundNanos = System.nanoTime();
+                present.hasFoundOther = true;
+            }
+            // A leader with this instance's name may be another instance, but also this one, or its dead predecessor.
+            if (later.filter(any -> !any.candidate().equals(joined.candidate())).isPresent()) {
+                present.wait.complete(true);
+            } else if (present == search) {
+                long pauseMillis = present.wait.isDone() ? POLL_MILLIS_AFTER_WAIT : POLL_MILLIS;
+                CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS)
+                        .execute(() -> lookForOther(joined, present));
+            }
+        });
     }
 }
