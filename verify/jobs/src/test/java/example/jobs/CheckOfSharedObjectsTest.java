@@ -160,8 +160,10 @@ class CheckOfSharedObjectsTest {
                 JdbcJob.guarded("bill", database, (connection, slot) -> alone(Exclusion.FLAG, this::billOnOwnThread)));
     }
 
+    /** The thread inherits no guard, like one that is older than the run. */
     private boolean billOnOwnThread() {
-        return CompletableFuture.supplyAsync(this::billUnbilled, task -> new Thread(task).start())
+        return CompletableFuture.supplyAsync(
+                        this::billUnbilled, task -> new Thread(null, task, "own", 0, false).start())
                 .join();
     }
 

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.springframework.context.Lifecycle;
-import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -43,8 +42,6 @@ record LeaderGate(
         Supplier<Optional<SessionGuard>> sessions,
         boolean mustRun)
         implements Gate {
-    /** Marks the methods of controllers, whose skipped call would be answered with 200. */
-    private static final String REQUEST_MAPPING = "org.springframework.web.bind.annotation.Mapping";
 
     private static final CallerWarning WITHOUT_LEADER = new CallerWarning(
             LeaderGate.class,
@@ -128,10 +125,7 @@ record LeaderGate(
     }
 
     private Optional<Admission> skip() {
-        if (mustRun
-                || Calls.hasResult(method)
-                || MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
-                        .isPresent(REQUEST_MAPPING)) {
+        if (mustRun || Calls.hasResult(method) || LeaderOnlyMethods.answersRequests(method)) {
             throw new NotLeaderException(method, candidate.name());
         }
         return Optional.empty();

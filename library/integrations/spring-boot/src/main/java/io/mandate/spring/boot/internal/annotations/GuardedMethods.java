@@ -21,7 +21,7 @@ public final class GuardedMethods {
             Scheduled.class.getName(),
             Schedules.class.getName(),
             EventListener.class.getName(),
-            "org.springframework.web.bind.annotation.Mapping",
+            LeaderOnlyMethods.REQUEST_MAPPING,
             "org.springframework.web.bind.annotation.ExceptionHandler");
 
     private GuardedMethods() {}

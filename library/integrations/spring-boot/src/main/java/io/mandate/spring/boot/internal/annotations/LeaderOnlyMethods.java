@@ -15,12 +15,15 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ReflectionUtils;
 
 /** Decides which methods of a bean {@link LeaderOnly} restricts, and recognises the callbacks that Spring invokes. */
 public final class LeaderOnlyMethods {
+    static final String REQUEST_MAPPING = "org.springframework.web.bind.annotation.Mapping";
+
     private LeaderOnlyMethods() {}
 
     /** Returns the annotation that restricts a method, from the method or else from its class. */
@@ -75,6 +78,12 @@ public final class LeaderOnlyMethods {
         EventListener listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
         return List.of(method.getParameterTypes()).contains(event)
                 || (listener != null && List.of(listener.classes()).contains(event));
+    }
+
+    /** Whether it is a controller's method, whose skipped call would be answered with 200. */
+    public static boolean answersRequests(Method method) {
+        return MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+                .isPresent(REQUEST_MAPPING);
     }
 
     public static boolean isStart(Method method, Class<?> type) {
