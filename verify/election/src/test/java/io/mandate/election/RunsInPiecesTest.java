@@ -385,6 +385,30 @@ class RunsInPiecesTest {
     }
 
     @Test
+    void aRunThatTheEndOfItsTermHasInterruptedLeavesItsLoop() throws Exception {
+        Election election = Election.on(store).runtime(runtime).name("shop").join();
+        elections.add(election);
+        Leadership led = election.lead().get();
+        RunWork guarded = JdbcJob.guardedInPieces("bill", pool, (pieces, slot) -> {
+            led.close();
+            Thread.currentThread().interrupt();
+            for (String order : List.of("ada", "bob")) {
+                mails.add(order);
+                try {
+                    pieces.once(order, connection -> {});
+                } catch (RuntimeException ofThisOrder) {
+                    attempts.add(order);
+                }
+            }
+        });
+
+        assertThatThrownBy(() -> guarded.run(new Run(led.term(), "bill", Instant.EPOCH, 1, false)))
+                .isInstanceOf(TermEndedException.class);
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(mails).containsExactly("ada");
+    }
+
+    @Test
     void fourPartitionsWorkAtOnceByDefault() throws Exception {
         CountDownLatch mayEnd = new CountDownLatch(1);
         start(job -> job.partitions(7), (partition, pieces, slot) -> mayEnd.await());

@@ -1,6 +1,7 @@
 package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.Run;
+import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
@@ -215,11 +216,19 @@ public final class RunPieces {
             records += itsRecords;
         } catch (Exception failure) {
             lastFailure = failure;
-            RuntimeException thrown = GuardException.unchecked("job/" + run.job(), run.term(), failure);
+            RuntimeException thrown = unchecked(failure);
             if (isReplaced(failure) || Thread.currentThread().isInterrupted() || fence.failures.hasRefusal()) {
                 throw new Stop(thrown);
             }
             throw thrown;
+        }
+    }
+
+    private RuntimeException unchecked(Exception failure) {
+        try {
+            return GuardException.unchecked("job/" + run.job(), run.term(), failure);
+        } catch (TermEndedException interruptedByItsEnd) {
+            return interruptedByItsEnd;
         }
     }
 
