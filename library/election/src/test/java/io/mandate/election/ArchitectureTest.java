@@ -76,7 +76,8 @@ class ArchitectureTest {
             .layer("stores")
             .definedBy(in(".store..", ".internal.stores.."))
             .layer("base")
-            .definedBy(VALUES.or(in(".guard", ".spi.*", ".internal.shared", ".internal.threads", ".internal.time..")))
+            .definedBy(VALUES.or(in(
+                    ".guard", ".spi.*", ".internal.run", ".internal.shared", ".internal.threads", ".internal.time..")))
             .whereLayer("API")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("moves")

@@ -51,6 +51,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class WrittenTodayTest {
     private static final String MARK = "-x<mark>";
 
+    /** The line of a job's record that the release skips. */
+    private static final String ADDED_LINE = "form-1\t";
+
     @TempDir
     Path today;
 
@@ -276,7 +279,8 @@ class WrittenTodayTest {
     private static Set<String> shapesOfKeys(Path fixture, Predicate<String> read) throws IOException {
         return shapes(KeyDump.read(fixture.resolve("keys.jsonl")).stream()
                 .filter(key -> read.test(key.key()))
-                .flatMap(key -> Stream.concat(Stream.of(key.key()), key.value().lines())));
+                .flatMap(key -> Stream.concat(Stream.of(key.key()), key.value().lines()))
+                .filter(line -> !line.startsWith(ADDED_LINE)));
     }
 
     /** Only a process on Linux has a mark. */

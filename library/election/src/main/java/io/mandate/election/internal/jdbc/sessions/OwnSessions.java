@@ -2,6 +2,7 @@ package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.SessionMarks;
+import io.mandate.election.internal.jdbc.fence.h2.H2Marks;
 import io.mandate.election.internal.jdbc.fence.mysql.MySqlMarks;
 import io.mandate.election.internal.jdbc.fence.postgres.PostgresMarks;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;

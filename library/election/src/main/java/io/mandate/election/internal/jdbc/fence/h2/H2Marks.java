@@ -1,4 +1,4 @@
-package io.mandate.election.internal.jdbc.sessions;
+package io.mandate.election.internal.jdbc.fence.h2;
 
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.FenceVersion;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * session by its id and its start, and its token is the stamp. A row whose session has ended counts for nothing, and
  * the next successor deletes it.
  */
-final class H2Marks implements SessionMarks {
+public final class H2Marks implements SessionMarks {
     private static final String SESSIONS = " FROM INFORMATION_SCHEMA.SESSIONS WHERE ";
     private static final String IDENTITY = "CONCAT(SESSION_ID, ' ', SESSION_START)";
 
