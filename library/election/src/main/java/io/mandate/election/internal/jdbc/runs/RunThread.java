@@ -142,7 +142,8 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn, Bo
         if (role != Role.OWN) {
             return "it is on another thread than the job's transaction. Write on the job's thread; or " + outside
                     + orDeclare
-                    + "call Unguarded.run(…) within the task. Start a thread that the application shares in Unguarded.run(…)";
+                    + "call Unguarded.run(…) within the task. Start a thread that the application shares in"
+                    + " Unguarded.run(…)";
         }
         return (isOfJobsDatabase
                         ? "it would commit apart from the job's transaction, as with REQUIRES_NEW or on a connection of"

@@ -146,9 +146,9 @@ public final class WholeJobs {
                     && names.stream()
                             .map(found.partitions().records()::get)
                             .anyMatch(record -> Steering.losesSlotsOfPause(record, now))) {
-                throw new RefusedRequestException(
-                        "slots of the exactly-once job '" + job
-                                + "' have passed in its pause: say whether to catch up on them (--catch-up), or to skip them for good (--skip)");
+                throw new RefusedRequestException("slots of the exactly-once job '" + job
+                        + "' have passed in its pause: say whether to catch up on them (--catch-up), or to"
+                        + " skip them for good (--skip)");
             }
             return admin.steerAll(
                     names, (name, stored) -> stored.with(stored.control().resume(now)));

@@ -29,7 +29,8 @@ final class EmbeddedStore {
         if (properties.initialCluster().isEmpty()) {
             throw new MandateConfigurationException(
                     "The embedded node has no initial cluster, so each instance would form its own, and lead.",
-                    "Name all nodes in mandate.store.embedded.initial-cluster. For the only instance, set mandate.store.embedded.initial-cluster."
+                    "Name all nodes in mandate.store.embedded.initial-cluster. For the only instance, set"
+                            + " mandate.store.embedded.initial-cluster."
                             + properties.name() + "=" + properties.listenPeerUrl() + ".");
         }
         this.node = Node.start(NodeOptions.builder(properties.name(), directory)

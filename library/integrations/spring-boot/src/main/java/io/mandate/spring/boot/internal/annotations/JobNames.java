@@ -82,7 +82,8 @@ public final class JobNames {
         return new MandateConfigurationException(
                 reason + ", so the leader may lack the object whose job " + ClassUtils.getQualifiedMethodName(job)
                         + " is due.",
-                "Make the bean a singleton, which may inject the scoped one. For a job of each tenant, loop over the tenants in one job, or schedule"
+                "Make the bean a singleton, which may inject the scoped one. For a job of each tenant, loop over"
+                        + " the tenants in one job, or schedule"
                         + " LeaderTasks.guarded(name, task) with a name for each, on all instances.");
     }
 }

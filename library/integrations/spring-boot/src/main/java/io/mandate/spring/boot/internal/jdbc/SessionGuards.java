@@ -75,7 +75,8 @@ public final class SessionGuards {
             if (manager.getDataSource() == watched.unwatched()) {
                 throw new MandateConfigurationException(
                         "The transaction manager '" + name
-                                + "' has the object behind the DataSource bean, so its transactions would have no guard.",
+                                + "' has the object behind the DataSource bean, so its transactions would have no"
+                                + " guard.",
                         "Inject the DataSource bean into its @Bean method.");
             }
         });

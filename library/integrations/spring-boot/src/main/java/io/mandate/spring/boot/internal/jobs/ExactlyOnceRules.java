@@ -34,20 +34,26 @@ final class ExactlyOnceRules {
             throw new IllegalArgumentException("@GuardedJob has the schedule, so remove @LeaderScheduled");
         } else if (annotation.name().isEmpty()) {
             throw new IllegalArgumentException(
-                    "without a name, renaming its bean or method would make it a second job, which repeats its slots: add name = \""
+                    "without a name, renaming its bean or method would make it a second job, which repeats its"
+                            + " slots: add name = \""
                             + name + "\", which it has had until now");
         } else if (annotation.missedRuns() == MissedRuns.CATCH_UP
                 && hasTimes
                 && !parameters.contains(Instant.class)
                 && !parameters.contains(Run.class)) {
             throw new IllegalArgumentException(
-                    "after an outage it runs once for each missed slot, but cannot know for which: give the method an Instant parameter and use that in place of the clock, or set missedRuns = MissedRuns.LATEST for a single run");
+                    "after an outage it runs once for each missed slot, but cannot know for which: give the method"
+                            + " an Instant parameter and use that in place of the clock, or set missedRuns ="
+                            + " MissedRuns.LATEST for a single run");
         } else if (ProviderLocks.intercepts(bean, method)) {
             throw new IllegalArgumentException(
-                    "a held @SchedulerLock would skip slots, which then count as done: remove it. To leave ShedLock in a rolling deployment, first deploy @Scheduled with @LeaderOnly beside it");
+                    "a held @SchedulerLock would skip slots, which then count as done: remove it. To leave ShedLock"
+                            + " in a rolling deployment, first deploy @Scheduled with @LeaderOnly beside it");
         } else if (!parameters.contains(Pieces.class) && (retries(method) || retries(AopUtils.getTargetClass(bean)))) {
             throw new IllegalArgumentException(
-                    "a retry within the job's transaction would commit the writes of its failed attempts too: remove @Retryable or @Retry from the method and its class, because the job retries by itself");
+                    "a retry within the job's transaction would commit the writes of its failed attempts too:"
+                            + " remove @Retryable or @Retry from the method and its class, because the job retries"
+                            + " by itself");
         }
     }
 

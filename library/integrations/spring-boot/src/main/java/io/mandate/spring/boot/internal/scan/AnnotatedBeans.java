@@ -229,7 +229,8 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         if (beans.containsSingleton(name) && AsyncCalls.isAsynchronous(beans.getBean(name), method)) {
             throw new MandateConfigurationException(
                     "With @Async, the runs of the job " + ClassUtils.getQualifiedMethodName(method) + " would overlap.",
-                    "Remove @Async from the method and its class. To run jobs side by side, set spring.task.scheduling.pool.size.");
+                    "Remove @Async from the method and its class. To run jobs side by side, set"
+                            + " spring.task.scheduling.pool.size.");
         } else if (JobProcessor.isBypassed(beans)) {
             throw Interception.ignored(
                     LeaderOnly.class,

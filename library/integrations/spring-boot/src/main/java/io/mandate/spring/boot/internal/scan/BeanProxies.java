@@ -108,9 +108,11 @@ public final class BeanProxies implements SmartInstantiationAwareBeanPostProcess
                         .anyMatch(BeanProxies::isUnforwardedCallback)) {
             throw new MandateConfigurationException(
                     "Bean '" + name
-                            + "' needs a proxy for Mandate's annotations, and a refresh by Spring Cloud could not pass it.",
+                            + "' needs a proxy for Mandate's annotations, and a refresh by Spring Cloud could not"
+                            + " pass it.",
                     "Remove final from " + target.getClass().getName()
-                            + ", and private and final from its @PostConstruct and @PreDestroy methods. Or move its @ConfigurationProperties to a bean of their own.");
+                            + ", and private and final from its @PostConstruct and @PreDestroy methods. Or move its"
+                            + " @ConfigurationProperties to a bean of their own.");
         }
         ProxyFactory factory = new ProxyFactory(target);
         factory.setProxyTargetClass(true);
@@ -158,6 +160,7 @@ public final class BeanProxies implements SmartInstantiationAwareBeanPostProcess
         return new MandateConfigurationException(
                 type.getName() + " needs a proxy for Mandate's annotations. Its final method "
                         + ClassUtils.getQualifiedMethodName(method) + " would run on that proxy, which " + flaw + ".",
-                "Remove final from the method (in Kotlin, make it open), or move the annotated methods to a bean of their own.");
+                "Remove final from the method (in Kotlin, make it open), or move the annotated methods to a bean of"
+                        + " their own.");
     }
 }
