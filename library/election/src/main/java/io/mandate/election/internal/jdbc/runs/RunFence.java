@@ -60,7 +60,7 @@ final class RunFence {
         this.run = run;
         this.database = database;
         this.inPieces = inPieces;
-        this.lanes = new RunLanes(database.lanesOfTasks);
+        this.lanes = new RunLanes(database.lanesOfTasks, run.term());
         this.turn = new RunTurn(run, database.dataSource, database.transactionsMax);
         this.failures = new RunFailures(run.job(), refusals);
     }
