@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.ConfigurationPropertiesAutoConfiguration;
@@ -179,6 +180,24 @@ class RefreshTest {
                 .withUserConfiguration(InRefreshScope.class)
                 .run(context ->
                         assertThat(context).getFailure().hasMessageContainingAll("scope 'refresh'", "singleton"));
+    }
+
+    static class WithValue extends Billing {
+        @Value("${host:old}")
+        private String host = "";
+
+        public String host() {
+            return host;
+        }
+    }
+
+    @Test
+    void aBeanGetsItsValuesAgain() {
+        application.withBean("billing", WithValue.class).run(context -> {
+            refresh(context, "host=new");
+
+            assertThat(context.getBean(WithValue.class).host()).isEqualTo("new");
+        });
     }
 
     static class WithArgument extends Billing {

@@ -37,8 +37,21 @@ public final class BeanProxies implements SmartInstantiationAwareBeanPostProcess
     /** The proxies that were made for a circular reference, before their beans were initialised. */
     private final Map<String, Object> early = new ConcurrentHashMap<>();
 
+    /** The objects behind the opaque proxies. */
+    private final Map<String, Object> refreshed = new ConcurrentHashMap<>();
+
     BeanProxies(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
+    }
+
+    /** A refresh injects the fields of the proxy, which its methods do not read. */
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        Object target = bean instanceof Opaque ? refreshed.get(name) : null;
+        if (target != null) {
+            beans.autowireBean(target);
+        }
+        return bean;
     }
 
     @Override
@@ -114,6 +127,7 @@ public final class BeanProxies implements SmartInstantiationAwareBeanPostProcess
                             + ", and private and final from its @PostConstruct and @PreDestroy methods. Or move its"
                             + " @ConfigurationProperties to a bean of their own.");
         }
+        refreshed.put(name, target);
         ProxyFactory factory = new ProxyFactory(target);
         factory.setProxyTargetClass(true);
         factory.setExposeProxy(advised.isExposeProxy());
