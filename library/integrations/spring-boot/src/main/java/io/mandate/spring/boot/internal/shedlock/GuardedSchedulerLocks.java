@@ -53,11 +53,7 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
 
     private static final String SHEDLOCKS_PROVIDERS = "net.javacrumbs.shedlock.provider.";
 
-    private static final CallerWarning OTHER_PROVIDER = new CallerWarning(
-            GuardedSchedulerLocks.class,
-            "scheduler-lock-not-guarded",
-            "its lock has no fencing token, so a replaced holder can commit",
-            "add mandate-shedlock, and remove your LockProvider bean or use MigratingLockProvider");
+    private static final CallerWarning OTHER_PROVIDER = otherProvider();
 
     private static final CallerWarning IN_TRANSACTION = new CallerWarning(
             GuardedSchedulerLocks.class,
@@ -73,6 +69,14 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
     public GuardedSchedulerLocks(ConfigurableListableBeanFactory beans, boolean isOn) {
         this.beans = beans;
         this.isOn = isOn;
+    }
+
+    private static CallerWarning otherProvider() {
+        return new CallerWarning(
+                GuardedSchedulerLocks.class,
+                "scheduler-lock-not-guarded",
+                "its lock has no fencing token, so a replaced holder can commit",
+                "add mandate-shedlock, and remove your LockProvider bean or use MigratingLockProvider");
     }
 
     /** The guard's advice. Its type identifies the guard among a proxy's advisors. */
@@ -185,9 +189,10 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
      * provider that is not ShedLock's own may wrap Mandate's provider, so it is checked only when a job runs.
      */
     private void warnOfOtherProviders() {
+        CallerWarning ofThisApplication = otherProvider();
         beans.getBeanProvider(LockProvider.class).stream()
                 .map(provider -> provider.getClass().getName())
                 .filter(type -> type.startsWith(SHEDLOCKS_PROVIDERS))
-                .forEach(type -> OTHER_PROVIDER.log("provider=" + type));
+                .forEach(type -> ofThisApplication.log("provider=" + type));
     }
 }
