@@ -3,6 +3,13 @@ package io.mandate.election.internal.jobs.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.election.spi.trigger.JobTrigger;
+import io.mandate.election.internal.Proxies;
+import java.util.function.Function;
+import java.time.LocalDate;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.Random;
 import io.mandate.election.FailedRuns;
 import io.mandate.election.JobRun;
 import io.mandate.election.MissedRuns;
@@ -41,19 +48,17 @@ class JobRulesTest {
     @SuppressWarnings("NullAway.Init")
     private JobRecord job;
 
-    /** As a leader that finds only a slot record. */
+    private static JobPolicy policy(Schedule schedule, MissedRuns missed) {
+return policy(schedule, missed, Optional.empty());
+}
+
+private static JobPolicy policy(Schedule schedule, MissedRuns missed, Optional<JobTrigger> trigger) {
+return new JobPolicy(schedule, missed, FailedRuns.NEXT_SLOT, MINUTE, MINUTE, 2, false, Duration.ofDays(7), trigger, JobForm.UNKNOWN);
+}
+
+/** As a leader that finds only a slot record. */
     private void found(Schedule schedule, MissedRuns missed, Instant slot, boolean finished, Instant now) {
-        rules = new JobRules(new JobPolicy(
-                schedule,
-                missed,
-                FailedRuns.NEXT_SLOT,
-                MINUTE,
-                MINUTE,
-                2,
-                false,
-                Duration.ofDays(7),
-                Optional.empty(),
-                JobForm.UNKNOWN));
+        rules = new JobRules(policy(schedule, missed));
         SlotRecord last = new SlotRecord(slot, 1, Optional.of(slot).filter(any -> finished));
         job = rules.current(Optional.empty(), Optional.of(last), now, now);
         ran.clear();
@@ -88,7 +93,49 @@ class JobRulesTest {
                 .changed();
     }
 
-    private static Instant hours(int hours) {
+    /** Leaders take turns at random, and each has one of the schedules. */
+@ParameterizedTest
+@CsvSource({"0 3 * * *, UTC, 0 4 * * *, UTC", "0 1 * * *, UTC, 0 23 * * *, UTC", "0 3 * * *, Europe/Berlin, 0 3 * * *, America/New_York", "0 3 * * *, Asia/Tokyo, 0 3 * * *, America/Los_Angeles"})
+void eachDateHasOneSlotWhileTheTimeOfDayOrTheZoneChanges(String one, ZoneId itsZone, String other, ZoneId otherZone) {
+List<Schedule> both = List.of(Schedule.cron(one, itsZone), Schedule.cron(other, otherZone));
+Random random = new Random(7);
+Instant start = both.getFirst().next(NOON, NOON);
+found(both.getFirst(), MissedRuns.CATCH_UP, start, true, start);
+job = rules.taken(job, "shop", 1, start);
+Instant end = start.plus(Duration.ofDays(200));
+for (Instant now = start; now.isBefore(end); now = now.plus(Duration.ofMinutes(10))) {
+lead(now);
+if (random.nextInt(30) == 0) {
+rules = new JobRules(policy(both.get(random.nextInt(2)), MissedRuns.CATCH_UP));
+job = rules.taken(job, "shop", job.holder().token() + 1, now);
+}
+}
+
+List<LocalDate> dates = ran.stream()
+.map(slot -> LocalDate.ofInstant(slot, both.getFirst().next(slot.minusSeconds(1), slot).equals(slot) ? itsZone : otherZone))
+.toList();
+assertThat(dates).hasSizeGreaterThan(197).isEqualTo(dates.getFirst().datesUntil(dates.getLast().plusDays(1)).toList());
+assertThat(skipped).isEmpty();
+}
+
+private static JobRules byTrigger(String description) {
+JobTrigger trigger = Proxies.of(JobTrigger.class, (method, arguments) -> description);
+return new JobRules(policy(FrameworkJobs.schedule(trigger), MissedRuns.SKIP, Optional.of(trigger)));
+}
+
+@Test
+void aFrameworksCronKeepsOneSlotForEachDateAcrossZonesAndTakesAnotherTimeAtOnce() {
+found(Schedule.cron("0 0 11 * * *", ZoneId.of("UTC")), MissedRuns.CATCH_UP, hours(-25), true, NOON);
+job = rules.taken(job, "shop", 1, NOON);
+lead(NOON);
+job = rules.withNext(job);
+Function<String, Optional<Instant>> next = text -> byTrigger(text).taken(job, "shop", 2, NOON).progress().next();
+
+assertThat(next.apply("cron 0 0 11 * * * -03:00")).contains(hours(26));
+assertThat(next.apply("cron 0 0 14 * * * UTC")).isEmpty();
+}
+
+private static Instant hours(int hours) {
         return NOON.plus(Duration.ofHours(hours));
     }
 
