@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The callbacks by which the work of an exactly-once job reports its progress to the schedule that runs it. The work
  * looks this object up by its {@link Run}, because frameworks and the application's own wrappers pass the run on. The
- * methods are called on the work's thread.
+ * methods are called on the work's threads.
  */
 public abstract class RunSignals {
     private static final Map<Run, RunSignals> IN_PROGRESS = new ConcurrentHashMap<>();
@@ -25,7 +25,7 @@ public abstract class RunSignals {
 
         default void begins(String piece) {}
 
-        default void ends(boolean isDone) {}
+        default void ends(String piece, boolean isDone) {}
 
         /** The work of a piece that runs at most once has thrown, or was cut off in an earlier attempt. */
         default void lost() {}

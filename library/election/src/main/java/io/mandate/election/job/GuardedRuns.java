@@ -15,9 +15,11 @@ import io.mandate.election.spi.jdbc.JobTenant;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,6 +171,15 @@ public final class GuardedRuns {
             @Override
             public void once(String name, Runnable work) {
                 pieces.within(name, connection -> work.run());
+            }
+
+            @Override
+            public <T> void forEach(
+                    Collection<? extends T> items,
+                    Function<? super T, String> name,
+                    int parallelism,
+                    Consumer<? super T> work) {
+                pieces.forEach(items, name, parallelism, item -> connection -> work.accept(item));
             }
 
             @Override

@@ -1,11 +1,14 @@
 package io.mandate.election.job;
 
 import io.mandate.election.internal.jdbc.runs.RunPieces;
+import java.util.Collection;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Commits a long run in pieces. A repetition of the slot skips the pieces that have committed, so a successor goes on
- * where the last leader has stopped. Only the thread of the run may use this object.
+ * where the last leader has stopped. Only the thread of the run may use this object; {@link #forEach} runs pieces side
+ * by side.
  *
  * <p>If no further piece can succeed, a piece throws an {@link Error}, which a loop that catches the exceptions of
  * single pieces lets pass. That is so once the leader is replaced, the run is interrupted, or a write was refused. It
@@ -22,6 +25,9 @@ public interface Pieces {
     /** The longest name of a piece. With the slot, it fits into an operation id. */
     int NAME_CHARS_MAX = RunPieces.NAME_CHARS_MAX;
 
+    /** The most pieces that {@link #forEach} runs at once. */
+    int PARALLELISM_MAX = RunPieces.PARALLELISM_MAX;
+
     /**
      * Runs work in a new transaction and commits it, unless a piece with this name has committed in this slot. The
      * transaction is in the database or schema of the tenant that is current at this call. If the piece fails, the run
@@ -34,6 +40,27 @@ public interface Pieces {
      * @throws IllegalStateException within a piece, and after {@value #PIECES_MAX} pieces
      */
     void once(String name, Runnable work);
+
+    /**
+     * Runs a piece for each item as {@link #once} does, several at a time, and returns when all have ended. If the
+     * piece of an item fails, the others go on. The run then fails at its end, and a retry runs only the missing
+     * pieces.
+     *
+     * <p>The pieces run on threads of their own, which have the run's term and logging context, but no other
+     * thread-local. If they would get another tenant from a routing data source or from Hibernate, the pieces run one
+     * by one on this thread. They also wait for the job's share of the connection pool.
+     *
+     * @param name gives an item's name, as in {@link #once}
+     * @param parallelism the most pieces at a time, from 1 to {@value #PARALLELISM_MAX}
+     * @throws IllegalArgumentException before any piece, if a name is invalid or comes twice
+     */
+    default <T> void forEach(
+            Collection<? extends T> items,
+            Function<? super T, String> name,
+            int parallelism,
+            Consumer<? super T> work) {
+        items.forEach(item -> once(name.apply(item), () -> work.accept(item)));
+    }
 
     /**
      * Runs work outside any transaction and then records the piece, unless it is recorded for this slot. Use this for a

@@ -3,6 +3,7 @@ package io.mandate.election.internal.jdbc.runs;
 import io.mandate.election.Run;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.fence.tables.FenceHome;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * fence. {@link StatementRules} decides at each statement whether the transaction passes the fence ({@link Fenced}), or
  * is only checked for writes ({@link Watched}). A <em>unit</em> is the transaction of the slot or of a piece.
  */
-final class RunConnection {
+public final class RunConnection {
     sealed interface State {}
 
     /**
@@ -95,6 +96,16 @@ final class RunConnection {
         this.isOfJobsDatabase = fence.database.isOwn(source);
     }
 
+    /** Whether an exactly-once run lets this connection's transaction only read, because its slot or piece is open. */
+    public static boolean refusesWrites(Connection connection) throws SQLException {
+        if (!connection.isWrapperFor(RunConnection.class)) {
+            return false;
+        }
+        RunConnection followed = connection.unwrap(RunConnection.class);
+        return followed.thread.rule() == Rule.READS_ONLY
+                && !(followed.state instanceof Fenced fenced && fenced.unit != null);
+    }
+
     State state() {
         return state;
     }
@@ -154,12 +165,17 @@ final class RunConnection {
         }
         inOperation = true;
         try {
-            fenced.transaction.onceAlone(operationId, same -> {
+            GuardedWork<Connection, String> operation = same -> {
                 requireRecords(fenced.transaction);
                 work.run(same);
                 fenced.home.enter();
                 return "";
-            });
+            };
+            if (fence.numbers == null) {
+                fenced.transaction.onceAlone(operationId, operation);
+            } else {
+                fenced.transaction.onceBeside(operationId, operation, fence.numbers);
+            }
             fenced.home.leave();
         } finally {
             inOperation = false;

@@ -2,6 +2,7 @@ package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.Run;
 import io.mandate.election.guard.GuardException;
+import io.mandate.election.internal.jdbc.fence.operations.OperationNumbers;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
 import io.mandate.election.internal.run.RunContext;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +57,27 @@ final class RunFence {
     private volatile boolean isOver;
     private volatile @Nullable Unit unit;
 
+    /** Null unless this is the state of one thread among several whose pieces run side by side. */
+    final @Nullable OperationNumbers numbers;
+
+    /** Creates the state for this thread, which runs pieces of the same run beside others. */
+    RunFence(RunFence ofRun, OperationNumbers numbers) {
+        this.run = ofRun.run;
+        this.database = ofRun.database;
+        this.inPieces = true;
+        this.lanes = ofRun.lanes;
+        this.turn = new RunTurn(run, database.dataSource, database.transactionsMax, false);
+        this.failures = ofRun.failures;
+        this.numbers = numbers;
+    }
+
     RunFence(Run run, JobDatabase database, boolean inPieces, RunFailures.Refusals refusals) {
+        this.numbers = null;
         this.run = run;
         this.database = database;
         this.inPieces = inPieces;
         this.lanes = new RunLanes(database.lanesOfTasks, run.term());
-        this.turn = new RunTurn(run, database.dataSource, database.transactionsMax);
+        this.turn = new RunTurn(run, database.dataSource, database.transactionsMax, true);
         this.failures = new RunFailures(run.job(), refusals);
     }
 

@@ -9,16 +9,25 @@ import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.internal.OutsideEffects;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.threads.InterruptibleRun;
 import io.mandate.election.spi.jdbc.JobTenant;
 import io.mandate.election.spi.retry.LogText;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +37,13 @@ import org.slf4j.LoggerFactory;
 /**
  * The {@code Pieces} of one run of an exactly-once job. The guard records each piece once for the slot and the piece's
  * name, so a repeated run skips the pieces that are recorded. The kinds of pieces differ in whether the work comes
- * within, before or after the transaction of that record. Confined to the run's thread.
+ * within, before or after the transaction of that record. Confined to the run's thread, but for the pieces of
+ * {@link #forEach}.
  */
 public final class RunPieces {
     public static final int PIECES_MAX = 100_000;
     public static final int NAME_CHARS_MAX = 150;
+    public static final int PARALLELISM_MAX = PieceThreads.COUNT_MAX;
 
     private static final Logger LOG = LoggerFactory.getLogger(RunLog.of("Pieces"));
 
@@ -65,7 +76,10 @@ public final class RunPieces {
     private final Supplier<JobTenant> tenant;
     private final Predicate<Exception> saysNothingWasSent;
     private final RunSignals.PieceLog log;
+
+    /** This object is the lock of the next four fields. */
     private final Set<String> done = new HashSet<>();
+
     private final Set<String> unfinished = new LinkedHashSet<>();
     private int records;
     private @Nullable Exception lastFailure;
@@ -81,12 +95,68 @@ public final class RunPieces {
 
     /** Runs work within the transaction of the record. */
     public void within(String name, GuardedAction<Connection> work) {
-        piece(name, 1, id -> units.once(id, work));
+        piece(fence, name, 1, id -> units.once(id, work));
+    }
+
+    /**
+     * Runs the work of each item within the transaction of its record, on several threads, and goes on after failures.
+     */
+    public <T> void forEach(
+            Collection<? extends T> items,
+            Function<? super T, String> names,
+            int parallelism,
+            Function<T, GuardedAction<Connection>> work) {
+        if (parallelism < 1 || parallelism > PieceThreads.COUNT_MAX) {
+            throw new IllegalArgumentException("job '" + run.job() + "' asks for " + parallelism
+                    + " pieces at once: choose 1 to " + PieceThreads.COUNT_MAX);
+        }
+        requireThread(fence, "pieces.forEach");
+        SequencedMap<String, GuardedAction<Connection>> all = new LinkedHashMap<>();
+        for (T item : items) {
+            String name = names.apply(item);
+            requireAllowed(fence, name, items.size());
+            if (all.put(name, work.apply(item)) != null) {
+                throw comesTwice(name);
+            }
+        }
+        Queue<Map.Entry<String, GuardedAction<Connection>>> open = new ConcurrentLinkedQueue<>(all.entrySet());
+        if (parallelism > 1 && all.size() > 1) {
+            JobTenant own = tenant.get();
+            PieceThreads threads = new PieceThreads(fence);
+            // The first transaction of a term takes all lanes over, which the threads would otherwise do against each
+            // other.
+            stopIfHopeless(() -> units.isDone(idOf("piece", all.firstEntry().getKey())));
+            threads.run(Math.min(parallelism, all.size()), ofThread -> {
+                if (own.equals(tenant.get())) {
+                    runAll(new RunUnits(ofThread, units.inNewTransaction()), open, threads::hasFailed);
+                }
+            });
+        }
+        runAll(units, open, () -> false);
+    }
+
+    private void runAll(
+            RunUnits ofThread, Queue<Map.Entry<String, GuardedAction<Connection>>> open, BooleanSupplier stops) {
+        while (!stops.getAsBoolean()) {
+Map.Entry<String, GuardedAction<Connection>> next = open.poll();
+if (next == null) {
+return;
+}
+            try {
+                piece(ofThread.fence(), next.getKey(), 1, id -> ofThread.once(id, next.getValue()));
+            } catch (RuntimeException failsTheRunAtItsEnd) {
+                LOG.info(
+                        "piece-failed job={} slot={} cause=\"{}\"",
+                        job(),
+                        run.slot(),
+                        LogText.escaped(SqlFailures.summary(failsTheRunAtItsEnd)));
+            }
+        }
     }
 
     /** Runs work, and then records the piece. */
     public void beforeRecord(String name, GuardedAction<String> work) {
-        piece(name, 1, id -> {
+        piece(fence, name, 1, id -> {
             if (!units.isDone(id)) {
                 JobTenant own = tenant.get();
                 runOutside(name, id, work);
@@ -101,7 +171,7 @@ public final class RunPieces {
      */
     public void afterRecord(String name, GuardedAction<String> work) {
         AtomicReference<@Nullable Exception> thrown = new AtomicReference<>();
-        piece(name, 2, id -> {
+        piece(fence, name, 2, id -> {
             String ended = idOf("ended", name);
             boolean isNew = units.once(id, NOTHING);
             if (!isNew && units.isDone(ended)) {
@@ -192,14 +262,10 @@ public final class RunPieces {
      *
      * @param steps runs the piece, and receives the operation id of the piece's record
      */
-    private void piece(String name, int itsRecords, GuardedAction<String> steps) {
-        if (RunThread.ownRun() != fence) {
-            throw fence.failures.refuse(
-                    "piece " + name, "this is not the thread of its run. Run the pieces one by one", null);
-        }
-        try {
-            unfinished.add(name);
-            requireAllowed(name, itsRecords);
+    private void piece(RunFence ofThread, String name, int itsRecords, GuardedAction<String> steps) {
+        requireThread(ofThread, "piece " + name);
+        stopIfHopeless(() -> {
+            begin(ofThread, name, itsRecords);
             fence.failures.requireNoRefusal();
             // JDBC ignores an interruption, so a hand-over would otherwise wait for all pieces.
             boolean isInterrupted = Thread.interrupted();
@@ -210,12 +276,37 @@ public final class RunPieces {
                 throw new InterruptedException();
             }
             follow(name, steps);
-            unfinished.remove(name);
-            done.add(name);
-            fence.failures.pieceIsDone();
-            records += itsRecords;
+            finish(name, itsRecords);
+        });
+    }
+
+    private void requireThread(RunFence ofThread, String call) {
+        if (RunThread.ownRun() != ofThread) {
+            throw fence.failures.refuse(
+                    call, "this is not the thread of its run. Run the pieces one by one, or use pieces.forEach", null);
+        }
+    }
+
+    private synchronized void begin(RunFence ofThread, String name, int itsRecords) {
+        unfinished.add(name);
+        requireAllowed(ofThread, name, itsRecords);
+    }
+
+    private synchronized void finish(String name, int itsRecords) {
+        unfinished.remove(name);
+        done.add(name);
+        records += itsRecords;
+        fence.failures.pieceIsDone();
+    }
+
+    /** Throws the failure of a step as a {@link Stop} if no further piece can succeed, and otherwise unchecked. */
+    private void stopIfHopeless(InterruptibleRun.Work step) {
+        try {
+            step.run();
         } catch (Exception failure) {
-            lastFailure = failure;
+            synchronized (this) {
+                lastFailure = failure;
+            }
             RuntimeException thrown = unchecked(failure);
             if (isReplaced(failure) || Thread.currentThread().isInterrupted() || fence.failures.hasRefusal()) {
                 throw new Stop(thrown);
@@ -244,7 +335,7 @@ public final class RunPieces {
             steps.run(idOf("piece", name));
             isDone = true;
         } finally {
-            log.ends(isDone);
+            log.ends(name, isDone);
         }
     }
 
@@ -252,7 +343,7 @@ public final class RunPieces {
      * Fails the run if its work has caught the failure of a piece and gone on, so that a retry runs the missing pieces.
      * Also fails the run if its term has ended.
      */
-    void requireComplete() {
+    synchronized void requireComplete() {
         if (!unfinished.isEmpty()) {
             throw new GuardException(
                     "job '" + run.job() + "' has returned, but " + unfinished.size() + " of its pieces have"
@@ -263,20 +354,25 @@ public final class RunPieces {
         run.term().requireValid(Duration.ZERO);
     }
 
-    private void requireAllowed(@Nullable String name, int itsRecords) {
+    private IllegalArgumentException comesTwice(String name) {
+        return new IllegalArgumentException("piece '" + name + "' of job '" + run.job()
+                + "' comes twice in one run: give each piece a name of its own");
+    }
+
+    private synchronized void requireAllowed(RunFence ofThread, @Nullable String name, int itsRecords) {
         String piece = "piece '" + name + "' of job '" + run.job() + "' ";
         if (name == null || name.isEmpty() || name.length() > NAME_CHARS_MAX) {
             throw new IllegalArgumentException(piece + "needs a name of 1 to " + NAME_CHARS_MAX + " characters");
         }
         Guard.requireName("name of a piece", name);
         if (done.contains(name)) {
-            throw new IllegalArgumentException(piece + "comes twice in one run: give each piece a name of its own");
+            throw comesTwice(name);
         }
         if (records + itsRecords > PIECES_MAX) {
             throw new IllegalStateException(
                     piece + "exceeds the limit of " + PIECES_MAX + " pieces in a run: use fewer, larger pieces");
         }
-        if (!fence.isBetweenPieces()) {
+        if (!ofThread.isBetweenPieces()) {
             throw new IllegalStateException(piece + "begins within another piece: let that one return first");
         }
     }

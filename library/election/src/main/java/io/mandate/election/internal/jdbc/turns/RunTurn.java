@@ -30,6 +30,7 @@ public final class RunTurn implements Turns.Run<RunTurn> {
     private final Run run;
     private final WatchedDataSource dataSource;
     private final int limit;
+    private final boolean isWholeRun;
     private final @Nullable RunSignals signals;
     private final LockWaits locks = LockWaits.followThisThread();
     private final AtomicInteger connections = new AtomicInteger();
@@ -41,8 +42,12 @@ public final class RunTurn implements Turns.Run<RunTurn> {
     private int uses;
     private boolean isOver;
 
-    /** @param limit the limit of turns that the job's framework has set; 0 if it has set none */
-    public RunTurn(Run run, WatchedDataSource dataSource, int limit) {
+    /**
+     * @param limit the limit of turns that the job's framework has set; 0 if it has set none
+     * @param isWholeRun false for one of several threads of the run, whose wait is not the run's
+     */
+    public RunTurn(Run run, WatchedDataSource dataSource, int limit, boolean isWholeRun) {
+        this.isWholeRun = isWholeRun;
         this.run = run;
         this.dataSource = dataSource;
         this.limit = limit;
@@ -74,12 +79,14 @@ public final class RunTurn implements Turns.Run<RunTurn> {
         DataSource source = dataSource.unwatched();
         DataSource pool = Pools.behind(source);
         PoolShare share = PoolShare.of(pool);
-        Progress begun = visited.isEmpty() ? Progress.HAS_BEGUN : Progress.HAS_HAD_TURN;
+        Progress begun = visited.isEmpty() && isWholeRun ? Progress.HAS_BEGUN : Progress.HAS_HAD_TURN;
         visited.add(share);
         try {
             Advice advice = share.ask(
                     this, PoolShare.boundsOf(source, pool, limit), use == Use.SLOT ? Progress.NOT_BEGUN : begun);
-            if (!advice.hasTurn()) {
+            if (!advice.hasTurn() && !isWholeRun) {
+                share.await(this, advice, look);
+            } else if (!advice.hasTurn()) {
                 signals.waits(use == Use.SLOT);
                 share.await(this, advice, look);
                 signals.goesOn();

@@ -7,7 +7,11 @@ import io.mandate.election.internal.jobs.stored.PieceNotes.Position;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +33,10 @@ final class PieceTally implements RunSignals.PieceLog {
     private final AtomicInteger lost;
     private volatile Position position = new Position(0, "", Optional.empty());
     private volatile long longestNanos;
-    private volatile Moment pieceBegan;
+
+    /** When each running piece has begun. This object is its lock. */
+    private final SequencedMap<String, Moment> open = new LinkedHashMap<>();
+
     private PieceNotes noted;
     private Scheduler.@Nullable Timer timer;
     private boolean hasEnded;
@@ -41,15 +48,15 @@ final class PieceTally implements RunSignals.PieceLog {
         this.slot = slot;
         this.lost =
                 new AtomicInteger(job.reports.lastFound().unfinished().pieces().lostIn(slot));
-        this.pieceBegan = loop.now();
+
         this.noted = present();
     }
 
     @Override
-    public void begins(String piece) {
+    public synchronized void begins(String piece) {
         boolean isFirst = position.done() == 0;
-        pieceBegan = loop.now();
-        position = new Position(position.done(), piece, Optional.of(pieceBegan.wallTime()));
+        open.put(piece, loop.now());
+        position = positionAfter(position.done());
         if (isFirst) {
             loop.execute(() -> {
                 if (timer == null) {
@@ -60,9 +67,18 @@ final class PieceTally implements RunSignals.PieceLog {
     }
 
     @Override
-    public void ends(boolean isDone) {
-        longestNanos = Math.max(longestNanos, loop.now().nanosSince(pieceBegan));
-        position = new Position(position.done() + (isDone ? 1 : 0), "", Optional.empty());
+    public synchronized void ends(String piece, boolean isDone) {
+        longestNanos = Math.max(longestNanos, loop.now().nanosSince(Objects.requireNonNull(open.remove(piece))));
+        position = positionAfter(position.done() + (isDone ? 1 : 0));
+    }
+
+    /** Of pieces that run side by side, the position has the oldest, which is the one that may hang. */
+    private Position positionAfter(int done) {
+        Map.Entry<String, Moment> oldest = open.firstEntry();
+        return oldest == null
+                ? new Position(done, "", Optional.empty())
+                : new Position(
+                        done, oldest.getKey(), Optional.of(oldest.getValue().wallTime()));
     }
 
     @Override

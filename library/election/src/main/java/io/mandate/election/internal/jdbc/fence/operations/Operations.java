@@ -106,6 +106,37 @@ public final class Operations {
         return new Outcome(result, postpones ? insert : null);
     }
 
+    /**
+     * As {@link #unlessDone}, while other lanes of the term record other operations. The lookup takes no locks.
+     *
+     * @param purges true in one lane at most
+     */
+    public void unlessDoneBeside(
+            Connection connection,
+            Passage passage,
+            String operationId,
+            GuardedWork<Connection, String> operation,
+            OperationNumbers numbers,
+            boolean purges)
+            throws Exception {
+        OperationTable table = new OperationTable(
+                FenceTable.of(connection, schema, options), schema.table(connection, OperationTable.NAME));
+        Found found = table.find(operationId);
+        if (found.result() != null) {
+            return;
+        }
+        String result = operation.run(connection);
+        long millis = retention.base() + found.nowMillis();
+        record(
+                table,
+                passage,
+                table.inserting(
+                        operationId, numbers.after(found.last()), passage.term().token(), millis, result));
+        if (purges) {
+            purge.run(table, null, found);
+        }
+    }
+
     private void record(OperationTable table, Passage passage, Sql insert) throws SQLException {
         try {
             insert.write(table.connection(), Sql.UNTIMED);

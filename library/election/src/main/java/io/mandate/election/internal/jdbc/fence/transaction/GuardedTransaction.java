@@ -6,6 +6,7 @@ import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.Passage;
 import io.mandate.election.internal.jdbc.fence.ReadPoint;
+import io.mandate.election.internal.jdbc.fence.operations.OperationNumbers;
 import io.mandate.election.internal.jdbc.fence.operations.OperationTable;
 import io.mandate.election.internal.jdbc.fence.operations.Operations;
 import io.mandate.election.internal.jdbc.fence.operations.Retention;
@@ -124,6 +125,14 @@ public final class GuardedTransaction {
      */
     public void onceAlone(String operationId, GuardedWork<Connection, String> operation) throws Exception {
         once(operationId, operation, true);
+    }
+
+    /** As {@link #onceAlone}, while the term's other lanes record other operations. */
+    public void onceBeside(String operationId, GuardedWork<Connection, String> operation, OperationNumbers numbers)
+            throws Exception {
+        Fenced fenced = fenced();
+        resource.operations.unlessDoneBeside(
+                fenced.connection, fenced.passage, operationId, operation, numbers, fence == resource.fence);
     }
 
     private String once(String operationId, GuardedWork<Connection, String> operation, boolean mayPostpone)
