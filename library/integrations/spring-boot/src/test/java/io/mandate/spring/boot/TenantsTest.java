@@ -442,7 +442,7 @@ class TenantsTest {
     }
 
     @Test
-    void aQueryForAnotherTenantIsLoggedAndADeclaredTransactionMayWriteThere(CapturedOutput log) throws Exception {
+    void aQueryForAnotherTenantIsRefusedAndADeclaredTransactionMayWriteThere() throws Exception {
         Shop shop = start("routing");
         TransactionTemplate apart = new TransactionTemplate(shop.context.getBean(PlatformTransactionManager.class));
         apart.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
@@ -452,17 +452,14 @@ class TenantsTest {
                 1,
                 pieces -> pieces.once(
                         "all",
-                        () -> as("ASH", () -> {
-                            shop.jdbc.queryForList("SELECT * FROM account");
-                            Unguarded.run(() -> apart.executeWithoutResult(status -> shop.open()));
-                        })));
+                        () -> as("ASH", () -> Unguarded.run(() -> apart.executeWithoutResult(status -> shop.open())))));
 
         assertThat(paid()).containsExactly(0, 100, 0);
-        assertThat(log.getAll()).contains("job-reads-for-other-tenant job=pieces");
+        assertThatThrownBy(() -> shop.run("pieces", 2, pieces -> pieces.once("read", () -> as("ASH", () -> shop.jdbc.queryForList("SELECT * FROM account"))))).isInstanceOf(UnguardedWriteException.class);
     }
 
     @Test
-    void aRouteToAReplicaIsNoTenant(CapturedOutput log) throws Exception {
+    void aRouteToAReplicaIsNoTenant() throws Exception {
         Shop shop = start("lazy");
 
         shop.run("whole", 1, none -> {
@@ -476,6 +473,6 @@ class TenantsTest {
         });
 
         assertThat(paid()).containsExactly(200, 0, 0);
-        assertThat(log.getAll()).doesNotContain("job-reads-for-other-tenant job=whole");
+        
     }
 }

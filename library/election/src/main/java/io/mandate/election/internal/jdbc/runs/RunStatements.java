@@ -29,11 +29,6 @@ final class RunStatements {
             "the fence is passed just before it, but a replaced leader could still run it",
             "if that is harmless, call it in Unguarded.run; otherwise use a statement that commits nothing");
 
-    private static final CallerWarning READS_OTHER_TENANT = new CallerWarning(
-            RunLog.of("RunStatements"),
-            "job-reads-for-other-tenant",
-            "the query gets the rows of the tenant with which the transaction has begun",
-            "make each tenant a piece, and choose the tenant before the call of pieces.once");
 
     private static final String ENDS = "it would end the guarded transaction. Leave out its BEGIN and COMMIT, use a"
             + " statement that does not commit, such as DELETE, or send it outside pieces.once(…) in a job with Pieces";
@@ -289,12 +284,10 @@ final class RunStatements {
         }
     }
 
-    /** Refuses a write that the work of the slot or piece means for another tenant than its transaction's. */
+    /** Refuses a statement that the work of the slot or piece means for another tenant than its transaction's. */
     void requireTenant(String sql) throws SQLException {
         String other = connection.isInOperation() ? fence.database.otherTenant.get() : null;
-        if (other != null && SqlText.onlyReads(sql, real)) {
-            READS_OTHER_TENANT.log(place(sql));
-        } else if (other != null) {
+        if (other != null) {
             throw fence.refuseForTenant(sql, other);
         }
     }
