@@ -202,13 +202,13 @@ final class Shop implements AutoCloseable {
             return CompletableFuture.completedFuture(null);
         }
 
-        @WithLock(name = "ledger")
+        @WithLock(name = "ledger", guarded = false)
         public void lockedOnly(Runnable work) {
             work.run();
         }
 
         /** A method is warned of only once, so a test of silence needs its own. */
-        @WithLock(name = "ledger")
+        @WithLock(name = "ledger", guarded = false)
         public void lockedFirst(Runnable work) {
             work.run();
         }

@@ -14,6 +14,7 @@ import io.mandate.election.RunWork;
 import io.mandate.election.Schedule;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -38,6 +40,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** A leader that is frozen in one job keeps no other job of its successor waiting (invariant E13). */
@@ -113,6 +117,65 @@ class FrozenPredecessorsTest {
             assertThat(rig.authors()).containsExactly("next");
             assertThat(rig.admin("SELECT token FROM mandate_fence WHERE resource = 'job/settle'"))
                     .containsExactly("1");
+        }
+
+        @ParameterizedTest
+        @CsvSource({"session, session", "session, once", "once, session", "once, once"})
+        void aLeaderThatIsFrozenInAnotherTenantsSchemaIsEndedByItsOwnStoreAlone(String frozenIn, String successor)
+                throws Exception {
+            assumeSessionGuard();
+            String other = "other_" + UUID.randomUUID().toString().substring(0, 8);
+            String shared = rig.admin(database == Database.POSTGRESQL ? "SELECT current_schema" : "SELECT DATABASE()")
+                    .getFirst();
+            rig.admin("CREATE SCHEMA " + other);
+            WatchedDataSource ofOther = rig.pool(pool -> {
+                pool.setSchema(database == Database.POSTGRESQL ? other : null);
+                pool.setCatalog(database == Database.POSTGRESQL ? null : other);
+            });
+            CompletableFuture<Object> hasSent = new CompletableFuture<>();
+            FutureTask<Object> frozen = new FutureTask<>(() -> {
+                inForm(frozenIn, termOf(other, 7, 1), ofOther, connection -> {
+                    hasSent.complete(run(connection, sign("old").replace("invoice", shared + ".invoice")));
+                    mayWake.await();
+                });
+                return other;
+            });
+            new Thread(frozen).start();
+            hasSent.get();
+
+            try (Rig stranger = new Rig(database.create())) {
+                inForm(successor, termOf(other, 8, 5), stranger.pool(), connection -> run(connection, "SELECT 1"));
+            }
+            assertThatThrownBy(() -> rig.admin("SELECT id FROM invoice FOR UPDATE NOWAIT"))
+                    .isInstanceOf(SQLException.class);
+            inForm(successor, termOf(other, 7, 2), next, connection -> run(connection, sign("next")));
+
+            assertIsEnded(frozen);
+            assertThat(rig.authors()).containsExactly("next");
+        }
+
+        private static Term termOf(String election, int store, long token) {
+            return StoppedTerm.of(
+                    election,
+                    "of-" + store,
+                    token,
+                    new TermOrigin(token, TermOrigin.writer(store, token), token, List.of()));
+        }
+
+        private static void inForm(String form, Term term, WatchedDataSource pool, GuardedAction<Connection> work)
+                throws Exception {
+            if (form.equals("once")) {
+                whole(term, "settle", pool, work);
+                return;
+            }
+            SessionGuard.on().call(term, () -> {
+                try (Connection connection = pool.getConnection()) {
+                    connection.setAutoCommit(false);
+                    work.run(connection);
+                    connection.commit();
+                }
+                return term;
+            });
         }
 
         @Test

@@ -37,10 +37,26 @@ public final class Proxies {
         return type.cast(proxy(Proxies.class.getClassLoader(), new Class<?>[] {type}, calls));
     }
 
-    /** As {@link #of}, with all public interfaces of the target, so that a cast to a driver's interface still works. */
+    /** As {@link #of(Class, Calls)}, with a second interface that has no methods. */
+    public static <T> T of(Class<T> type, Class<?> marker, Calls calls) {
+        return type.cast(proxy(Proxies.class.getClassLoader(), new Class<?>[] {type, marker}, calls));
+    }
+
+    /**
+     * As {@link #of(Class, Calls)}, with all public interfaces of the target, so that a cast to a driver's interface
+     * still works.
+     */
     public static <T> T like(T target, Class<T> type, Calls calls) {
         Class<?> ofTarget = target.getClass();
         return type.cast(proxy(ofTarget.getClassLoader(), INTERFACES.get(ofTarget), calls));
+    }
+
+    /** As {@link #like}, with one more interface, whose class loader must see the others. */
+    public static <T> T likeWith(T target, Class<? extends T> more, Calls calls) {
+        Class<?>[] types = Stream.concat(Stream.of(more), Stream.of(INTERFACES.get(target.getClass())))
+                .distinct()
+                .toArray(Class<?>[]::new);
+        return more.cast(proxy(more.getClassLoader(), types, calls));
     }
 
     private static Object proxy(@Nullable ClassLoader loader, Class<?>[] types, Calls calls) {

@@ -12,6 +12,7 @@ import io.mandate.election.internal.jdbc.sessions.SessionFence;
 import io.mandate.election.internal.jdbc.sessions.SessionFence.Settings;
 import io.mandate.election.internal.jdbc.sessions.SessionOptions;
 import io.mandate.election.internal.jdbc.sql.SqlName;
+import io.mandate.election.internal.run.ExecutorCalls;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.internal.shared.JobForm;
@@ -24,7 +25,11 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +57,9 @@ import org.jspecify.annotations.Nullable;
  * @apiNote For applications with jobs.
  */
 public final class SessionGuard {
+    /** The SQLState with which {@link #on} refuses a proxy that shares sessions among its clients. */
+    public static final String SHARED_SESSIONS = SessionFence.SHARED_SESSIONS;
+
     private static final CallerWarning NO_GUARD = new CallerWarning(
             SessionGuard.class,
             "task-not-guarded",
@@ -120,7 +128,19 @@ public final class SessionGuard {
      * @throws GuardException with the remedies, if the tables are missing
      */
     public void requireTables(WatchedDataSource dataSource) {
-        SessionFence.lackOfTables(dataSource.unwatched()::getConnection, settings)
+requireTables(dataSource, true);
+}
+
+/**
+ * As {@link #requireTables}, for a data source that jobs may never use. It creates no table, and throws only for a login
+ * that writes and cannot create them.
+ */
+public void requireTablesIfWritten(WatchedDataSource dataSource) {
+requireTables(dataSource, false);
+}
+
+private void requireTables(WatchedDataSource dataSource, boolean createsNow) {
+SessionFence.lackOfTables(dataSource.unwatched()::getConnection, settings, createsNow)
                 .ifPresent(lack -> {
                     throw new GuardException(String.valueOf(lack.getMessage()), lack);
                 });
@@ -239,6 +259,19 @@ public final class SessionGuard {
         return enter(term, true);
     }
 
+    /**
+     * As {@link #enterWithinLock}, for an integration that sees a lock being taken and released, but not the work
+     * between. Any thread may close the scope, and in any order.
+     *
+     * @param mayBeExtended whether the lock is certain to be released, so that it may be extended; it is asked on each
+     *     thread that borrows a connection
+     */
+    public ThreadScope enterUntilUnlock(Term term, BooleanSupplier mayBeExtended) {
+        return JobRunner.isRunning()
+                ? ThreadScope.NONE
+                : GuardedSessions.enterUntilUnlock(term, new SessionOptions(settings, logins, observer), mayBeExtended);
+    }
+
     private ThreadScope enter(Term term, boolean isWithinLock) {
         return JobRunner.isRunning()
                 ? ThreadScope.NONE
@@ -268,6 +301,25 @@ public final class SessionGuard {
      */
     public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
         return RunContext.current().forTask(task, submission, false);
+    }
+
+    /**
+     * Returns an executor that {@linkplain #handOver(Callable) hands over} each task which guarded work submits for one
+     * execution. An exactly-once job refuses the writes of the tasks that it submits within its transaction. All other
+     * tasks stay as they are, so the application may share the result.
+     */
+    public static Executor follow(Executor executor) {
+        return ExecutorCalls.proxy(executor, Executor.class);
+    }
+
+    /** As {@link #follow(Executor)}. */
+    public static ExecutorService follow(ExecutorService executor) {
+        return ExecutorCalls.proxy(executor, ExecutorService.class);
+    }
+
+    /** As {@link #follow(Executor)}. A task that repeats gets no guard, because it outlives the run. */
+    public static ScheduledExecutorService follow(ScheduledExecutorService executor) {
+        return ExecutorCalls.proxy(executor, ScheduledExecutorService.class);
     }
 
     /** Returns whether this thread works under a session guard, or in a run of a {@link JdbcJob}. */

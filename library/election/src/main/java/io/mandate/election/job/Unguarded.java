@@ -1,8 +1,10 @@
 package io.mandate.election.job;
 
 import io.mandate.election.internal.jdbc.runs.JobRunner;
+import io.mandate.election.internal.run.ExecutorCalls;
 import io.mandate.election.internal.run.RunContext;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 
 /**
  * Declares that writes leave the guarded transaction on purpose, as those of an audit log do. Such writes can happen
@@ -31,6 +33,15 @@ public final class Unguarded {
         try (var _ = JobRunner.enterUnguarded()) {
             return work.call();
         }
+    }
+
+    /**
+     * Declares that an executor needs no guard, as when its tasks write to no database, and returns it. The Spring Boot
+     * starter then accepts it in a field of a job's class.
+     */
+    public static <E extends Executor> E executor(E executor) {
+        ExecutorCalls.declareUnguarded(executor);
+        return executor;
     }
 
     /** Returns whether this thread is within {@link #run}. */

@@ -3,16 +3,19 @@ package io.mandate.shedlock;
 import io.mandate.election.Term;
 import io.mandate.election.spi.TimedLock;
 import io.mandate.election.spi.TimedLockException;
+import java.lang.ref.Cleaner;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A ShedLock lock that has a {@link Term}, and therefore a fencing token for guards. {@link MandateLockProvider#lock}
@@ -32,24 +35,38 @@ public final class FencedLock implements SimpleLock {
 
     private static final ThreadLocal<Deque<Term>> OF_THREAD = ThreadLocal.withInitial(LinkedBlockingDeque::new);
 
-    private final TimedLock lock;
-    private final LockConfiguration configuration;
-    private final Deque<Term> ofAcquirer;
-    private final AtomicBoolean used = new AtomicBoolean();
+    /** What the extensions of one lock share. It becomes unreachable if the lock is left to expire. */
+    private static final class Holding {
+        private static final Cleaner ABANDONED = Cleaner.create();
 
-    private FencedLock(TimedLock lock, LockConfiguration configuration, Deque<Term> ofAcquirer) {
-        this.lock = lock;
-        this.configuration = configuration;
-        this.ofAcquirer = ofAcquirer;
+        final Deque<Term> ofAcquirer = OF_THREAD.get();
+        final Runnable end;
+
+        Holding(@Nullable Runnable ofObserver) {
+            this.end = ofObserver == null ? () -> {} : ABANDONED.register(this, ofObserver)::clean;
+        }
     }
 
-    static FencedLock begin(TimedLock lock, LockConfiguration configuration) {
-        Deque<Term> terms = OF_THREAD.get();
+    private final TimedLock lock;
+    private final LockConfiguration configuration;
+    private final Holding holding;
+    private final AtomicBoolean used = new AtomicBoolean();
+
+    private FencedLock(TimedLock lock, LockConfiguration configuration, Holding holding) {
+        this.lock = lock;
+        this.configuration = configuration;
+        this.holding = holding;
+    }
+
+    static FencedLock begin(
+            TimedLock lock, LockConfiguration configuration, @Nullable Function<Term, Runnable> observer) {
+        Holding holding = new Holding(observer == null ? null : observer.apply(lock.term()));
+        Deque<Term> terms = holding.ofAcquirer;
         if (terms.size() >= NESTED_MAX) {
             terms.pollFirst();
         }
         terms.addLast(lock.term());
-        return new FencedLock(lock, configuration, terms);
+        return new FencedLock(lock, configuration, holding);
     }
 
     static Optional<Term> innermostTerm() {
@@ -74,7 +91,8 @@ public final class FencedLock implements SimpleLock {
     @Override
     public void unlock() {
         use();
-        ofAcquirer.removeLastOccurrence(term());
+        holding.ofAcquirer.removeLastOccurrence(term());
+        holding.end.run();
         try {
             lock.release(configuration.getLockAtLeastUntil());
         } catch (TimedLockException failed) {
@@ -95,7 +113,7 @@ public final class FencedLock implements SimpleLock {
         } finally {
             used.set(extended);
         }
-        return extended ? Optional.of(new FencedLock(lock, next, ofAcquirer)) : Optional.empty();
+        return extended ? Optional.of(new FencedLock(lock, next, holding)) : Optional.empty();
     }
 
     static LockException translated(TimedLockException failed) {

@@ -5,9 +5,10 @@ import io.mandate.election.spi.TimedLockException;
 import io.mandate.election.spi.TimedLocks;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -41,8 +42,11 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
     /** How long failed requests are retried. It equals HikariCP's default timeout for getting a connection. */
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
+    /** The observers by store, because a provider is often hidden in another one. */
+    private static final Map<LeaseStore, Function<Term, Runnable>> OBSERVERS = new ConcurrentHashMap<>();
+
+    private final LeaseStore store;
     private final TimedLocks locks;
-    private volatile Consumer<Term> observer = term -> {};
 
     /**
      * Creates a provider that keeps its locks in the given store. The caller remains responsible for closing the store.
@@ -54,6 +58,7 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
     }
 
     MandateLockProvider(LeaseStore store, Duration retryTimeout) {
+        this.store = store;
         this.locks = TimedLocks.on(store, "shedlock", Utils.getHostname(), ClockProvider::now, retryTimeout);
     }
 
@@ -74,12 +79,20 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
         return FencedLock.innermostTerm();
     }
 
+    /** Returns the store of the locks. */
+    public LeaseStore store() {
+        return store;
+    }
+
     /**
-     * Sets the one observer of this provider, for integrations. It is told of each lock on the thread that has acquired
-     * the lock, and must not block or throw.
+     * Sets the one observer of the providers on a store, for integrations, and returns an action that removes it.
+     *
+     * @param acquired is told of each lock on the thread that has acquired it, and must not block or throw. Its result
+     *     runs before the lock is released, or on any thread once nobody can release it any more
      */
-    public void observeWith(Consumer<Term> acquired) {
-        observer = Objects.requireNonNull(acquired, "acquired");
+    public static Runnable observe(LeaseStore store, Function<Term, Runnable> acquired) {
+        OBSERVERS.put(store, acquired);
+        return () -> OBSERVERS.remove(store, acquired);
     }
 
     /**
@@ -93,10 +106,7 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         try {
             return locks.tryAcquire(configuration.getName(), configuration.getLockAtMostUntil())
-                    .map(lock -> {
-                        observer.accept(lock.term());
-                        return FencedLock.begin(lock, configuration);
-                    });
+                    .map(lock -> FencedLock.begin(lock, configuration, OBSERVERS.get(store)));
         } catch (TimedLockException failed) {
             throw FencedLock.translated(failed);
         }

@@ -120,17 +120,19 @@ public final class JdbcGuardBuilder {
      * @throws IllegalArgumentException if a setting is out of its bounds, or the resource has no name
      */
     public JdbcGuard build() {
-        return new JdbcGuard(
-                dataSource,
-                new JdbcGuardOptions(
-                        resource,
-                        schema == null ? null : SqlName.parse("schema", schema),
-                        isolation == null ? null : isolation.level(),
-                        lockTimeout,
-                        idleTransactionTimeout,
-                        endsStaleTransactions,
-                        retentionAge,
-                        retentionCount,
-                        false));
+        return new JdbcGuard(dataSource, options());
+    }
+
+    JdbcGuardOptions options() {
+        return new JdbcGuardOptions(
+                resource,
+                schema == null ? null : SqlName.parse("schema", schema),
+                isolation == null ? null : isolation.level(),
+                lockTimeout,
+                idleTransactionTimeout,
+                endsStaleTransactions,
+                retentionAge,
+                retentionCount,
+                false);
     }
 }

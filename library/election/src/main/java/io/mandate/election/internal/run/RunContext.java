@@ -87,10 +87,23 @@ public record RunContext(
     /** Opens a connection of a watched data source. The guard of an exactly-once run comes before the session guard. */
     public Connection connect(DataSource source, Callable<Connection> open) throws Exception {
         RunGuard guard = transactions();
-        if (guard == null && !isUnguarded) {
-            guard = sessions == null && isWatched ? OtherThreads.guardOf(source) : sessions;
-        }
+        if (guard == null) {
+guard = guardOutsideRun(source);
+}
         return guard == null ? open.call() : guard.connect(source, open);
+    }
+
+    /** Whether {@link #connect} would put a connection of this data source under the session guard alone. */
+    public boolean guardsSessionsOf(DataSource source) {
+        RunGuard guard = transactions() == null ? guardOutsideRun(source) : null;
+return guard != null && guard.marksSessions();
+}
+
+private @Nullable RunGuard guardOutsideRun(DataSource source) {
+if (isUnguarded) {
+return null;
+}
+return sessions == null && isWatched ? OtherThreads.guardOf(source) : sessions;
     }
 
     /** Returns a task that runs under this context's guards on whichever thread executes it. */

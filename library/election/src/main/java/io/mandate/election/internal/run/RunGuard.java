@@ -33,6 +33,11 @@ public interface RunGuard {
         RunGuard now();
     }
 
+    /** Whether this is the session guard. */
+    default boolean marksSessions() {
+        return false;
+    }
+
     /** Whether the guard stops writes once this term is replaced. */
     boolean covers(Term term);
 }

@@ -15,6 +15,9 @@ import java.lang.annotation.Target;
  * and the commit fails if the lock was lost. The lock is reentrant: a call or a transaction that already holds it
  * continues in the same term.
  *
+ * <p>Each writing transaction under the lock passes the lock's fence in the database, so a holder that was replaced
+ * commits nothing. That includes the caller's transaction, and none on other threads.
+ *
  * <p>If the method returns a future or a reactive type, or is a Kotlin {@code suspend} function, the lock is held until
  * the result completes, and the result is cancelled if the lock is lost. Losing the lock never interrupts a thread.
  *
@@ -46,8 +49,14 @@ public @interface WithLock {
     String timeout() default "30s";
 
     /**
-     * The maximum time for which the lock is held. After that time the lock is released although the call continues, so
-     * the call's writes need a guard. By default there is no limit.
+     * The maximum time for which the lock is held. After that time the lock is released although the call continues,
+     * and its writes fail. By default there is no limit.
      */
     String holdLimit() default "";
+
+    /**
+     * Whether the transactions under the lock pass its fence, and writes with auto-commit check its term. With false, a
+     * replaced holder can commit. It has no effect in an application without a {@code DataSource} bean.
+     */
+    boolean guarded() default true;
 }

@@ -101,7 +101,7 @@ class CallsInTransactionsTest {
             return Mono.just(CurrentTerm.get());
         }
 
-        @WithLock(name = "account", key = "#id", holdLimit = "10ms")
+        @WithLock(name = "account", key = "#id", holdLimit = "10ms", guarded = false)
         public Term briefly(int id) {
             return CurrentTerm.get();
         }
@@ -341,7 +341,7 @@ class CallsInTransactionsTest {
     }
 
     @Test
-    void aTransactionWhoseLockWasLostIsRolledBackButAHoldLimitIsNoLoss() {
+    void aTransactionWhoseLockWasLostIsRolledBackButAHoldLimitWithoutAGuardIsNoLoss() {
         JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
         jdbc.execute("CREATE TABLE payout (account INT)");
 

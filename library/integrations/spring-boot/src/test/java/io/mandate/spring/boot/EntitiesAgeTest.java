@@ -47,7 +47,7 @@ class EntitiesAgeTest {
         @Transactional(readOnly = true)
         public void reading() {}
 
-        @WithLock(name = "partly-fenced", key = "#p0")
+        @WithLock(name = "partly-fenced", key = "#p0", guarded = false)
         @Transactional
         public void mixed(int key, Runnable work) {
             work.run();

@@ -201,7 +201,7 @@ class EntitiesBeforeFenceTest {
             work.run();
         }
 
-        @WithLock(name = "ledger")
+        @WithLock(name = "ledger", guarded = false)
         @Transactional
         public void withoutGuard(Runnable work) {
             work.run();

@@ -2,10 +2,12 @@ package io.mandate.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.mandate.election.internal.Proxies;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.job.Unguarded;
+import io.mandate.election.store.LeaseStore;
 import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.spring.boot.JobsAsTheyAreTest.Annotated;
 import io.mandate.spring.boot.JobsAsTheyAreTest.Daily;
@@ -20,11 +22,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -34,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -62,83 +68,89 @@ class GuardCoverageTest {
         app.getBean(JdbcTemplate.class).queryForList("SELECT * FROM invoice");
     }
 
+    private static LockConfiguration forAnHour(String name) {
+        return new LockConfiguration(Instant.now(), name, Duration.ofHours(1), Duration.ZERO);
+    }
+
+    record LocksInCode(LockProvider provider) {}
+
     @ParameterizedTest
-    @ValueSource(strings = {"bare", "guarded", "declared", "without the property"})
-    void aLockInCodeIsLoggedUnlessItsWorkSaysWhatItWants(String work, CapturedOutput log) throws Exception {
-        ApplicationContext app = instances.start(
-                "mandate.jobs.guarded=" + !work.equals("without the property"), Database.class, Daily.class);
-        String name = UUID.randomUUID().toString();
-        SimpleLock lock = app.getBean(LockProvider.class)
-                .lock(new LockConfiguration(Instant.now(), name, Duration.ofHours(1), Duration.ZERO))
-                .orElseThrow();
+    @CsvSource({"executor, false", "plain, false", "hidden provider, false", "declared, true", "opted out, true"})
+    void aLockInCodeIsGuardedUntilItIsReleased(String way, boolean commitsLate) {
+        ApplicationContext app =
+                instances.start("mandate.jobs.guarded=" + !way.equals("opted out"), Database.class, LocksInCode.class);
+        JdbcTemplate jdbc = app.getBean(JdbcTemplate.class);
+        LockProvider provider = way.equals("hidden provider")
+                ? new MandateLockProvider(app.getBean(LeaseStore.class))
+                : app.getBean(LockProvider.class);
+        Runnable work = () -> {
+            JobsAsTheyAreTest.replace(MandateLockProvider.currentTerm(), jdbc);
+            var _ = catchThrowable(() -> jdbc.update("INSERT INTO invoice VALUES ('late')"));
+        };
 
-        switch (work) {
-            case "guarded" ->
-                SessionGuard.on().callWithinLock(MandateLockProvider.currentTerm(), () -> {
-                    read(app);
-                    return name;
+        if (way.equals("executor")) {
+            new DefaultLockingTaskExecutor(provider).executeWithLock(work, forAnHour(way));
+        } else {
+            SimpleLock first = provider.lock(forAnHour("first")).orElseThrow();
+            SimpleLock lock = provider.lock(forAnHour(way)).orElseThrow();
+            first.unlock();
+            (way.equals("declared") ? (Executor) Unguarded::run : (Executor) Runnable::run).execute(work);
+            lock.unlock();
+        }
+        jdbc.update("INSERT INTO invoice VALUES ('afterwards')");
+
+        assertThat(SessionGuard.isActive()).isFalse();
+        assertThat(jdbc.queryForList("SELECT name FROM invoice", String.class))
+                .isEqualTo(commitsLate ? List.of("late", "afterwards") : List.of("afterwards"));
+    }
+
+    @Test
+    void aLockThatRunsOutWithinTheCallersTransactionRollsItBack() {
+        ApplicationContext app = instances.start("", Database.class, LocksInCode.class);
+        JdbcTemplate jdbc = app.getBean(JdbcTemplate.class);
+        Consumer<String> call = name -> new TransactionTemplate(app.getBean(PlatformTransactionManager.class))
+                .executeWithoutResult(status -> {
+                    SimpleLock lock = app.getBean(LockProvider.class)
+                            .lock(forAnHour(name))
+                            .orElseThrow();
+                    jdbc.update("INSERT INTO invoice VALUES (?)", name);
+                    if (name.equals("late")) {
+                        Instances.supersede(MandateLockProvider.currentTerm());
+                    }
+                    lock.unlock();
                 });
-            case "declared" -> Unguarded.run(() -> read(app));
-            default -> read(app);
-        }
-        lock.unlock();
 
-        assertThat(log.getAll().contains("lock-in-code-not-guarded election=shedlock/" + name))
-                .isEqualTo(work.equals("bare"));
+        call.accept("in time");
+        assertThatThrownBy(() -> call.accept("late")).hasMessageContaining("raise lockAtMostFor");
+        assertThat(jdbc.queryForList("SELECT name FROM invoice", String.class)).containsExactly("in time");
     }
 
-    @Test
-    void aLockInCodeWithinATransactionIsLogged(CapturedOutput log) {
-        ApplicationContext app = instances.start(GUARDED, Database.class, Daily.class);
+    static class WithExecutor {
+        static Supplier<Executor> creation = ForkJoinPool::commonPool;
 
-        new TransactionTemplate(app.getBean(PlatformTransactionManager.class))
-                .executeWithoutResult(status -> app.getBean(LockProvider.class)
-                        .lock(new LockConfiguration(Instant.now(), "inside", Duration.ofHours(1), Duration.ZERO))
-                        .orElseThrow()
-                        .unlock());
+        final Executor threads = creation.get();
 
-        assertThat(log).contains("lock-in-transaction-not-guarded election=shedlock/inside");
-    }
-
-    static class Importer {
-        final ExecutorService threads = ForkJoinPool.commonPool();
-    }
-
-    static class Unrelated {
-        final ExecutorService threads = ForkJoinPool.commonPool();
-    }
-
-    record Import(Importer importer) {
-        @LeaderScheduled(cron = "@daily")
-        void run() {}
-    }
-
-    record OwnPool(ThreadPoolTaskExecutor bean, Executor own) {
         @Autowired
-        OwnPool(ThreadPoolTaskExecutor bean) {
-            this(bean, new ThreadPoolTaskExecutor());
-        }
+        ThreadPoolTaskExecutor bean = new ThreadPoolTaskExecutor();
 
         @LeaderScheduled(cron = "@daily")
         void run() {}
     }
 
     @Test
-    void anExecutorOfSpringIsLoggedUnlessItIsABean(CapturedOutput log) {
-        instances.start("", Database.class, ThreadPoolTaskExecutor.class, OwnPool.class);
+    void anExecutorInAFieldOfAJobMustBeFollowedOrDeclared() {
+        Runnable start = () -> instances.start("", Database.class, ThreadPoolTaskExecutor.class, WithExecutor.class);
+        WithExecutor.creation = ForkJoinPool::new;
+        assertThatThrownBy(start::run).hasMessageContaining(WithExecutor.class.getName() + ".threads");
 
-        assertThat(log)
-                .contains("field=" + OwnPool.class.getName() + ".own")
-                .doesNotContain(OwnPool.class.getName() + ".bean");
-    }
-
-    @Test
-    void anExecutorThatAJobCanReachIsLogged(CapturedOutput log) {
-        instances.start("", Database.class, Importer.class, Unrelated.class, Import.class);
-
-        assertThat(log)
-                .contains("job-may-use-own-threads field=" + Importer.class.getName() + ".threads")
-                .doesNotContain("Unrelated");
+        List.<Supplier<Executor>>of(
+                        () -> SessionGuard.follow((Executor) new ForkJoinPool()),
+                        () -> Unguarded.executor(new ForkJoinPool()),
+                        java.util.concurrent.Executors::newVirtualThreadPerTaskExecutor)
+                .forEach(remedy -> {
+                    WithExecutor.creation = remedy;
+                    start.run();
+                });
     }
 
     @ParameterizedTest
@@ -160,6 +172,15 @@ class GuardCoverageTest {
                         () -> endpoint.elections().toString(),
                         shown -> shown.contains("lastRunHere")))
                 .contains(usesDatabase ? "dataSources={pool=fenced}" : "dataSources={}");
+    }
+
+    @Test
+    void theActuatorCallsNoJobGuardedWhoseDataSourceIsLeftOut() {
+        ApplicationContext app =
+                instances.start("mandate.jobs.unguarded-data-sources=pool" + ENDPOINT, Database.class, Daily.class);
+
+        assertThat(app.getBean(MandateEndpoint.class).elections().toString())
+                .contains("guard={form=none, unguardedDataSources=[pool]}");
     }
 
     @Test

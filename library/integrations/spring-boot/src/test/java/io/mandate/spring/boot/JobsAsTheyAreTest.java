@@ -145,7 +145,7 @@ class JobsAsTheyAreTest {
                 .join();
     }
 
-    private static void replace(Term term, JdbcTemplate jdbc) {
+    static void replace(Term term, JdbcTemplate jdbc) {
         Term later = StoppedTerm.of(term.election(), "successor", term.token() + 1);
         Callable<?> read = () -> SessionGuard.on().call(later, () -> jdbc.queryForList("SELECT * FROM invoice"));
         FutureTask<?> successor = new FutureTask<>(read);
@@ -288,16 +288,6 @@ class JobsAsTheyAreTest {
                 .hasRootCauseInstanceOf(SQLException.class);
 
         assertThat(invoices(app)).isEmpty();
-    }
-
-    @Test
-    void aLockWithinTheCallersTransactionIsLogged(CapturedOutput log) {
-        ApplicationContext app = withShedLock(GUARDED);
-
-        new TransactionTemplate(app.getBean(JdbcTransactionManager.class))
-                .executeWithoutResult(status -> app.getBean(Locked.class).run(term -> {}));
-
-        assertThat(log).contains("scheduler-lock-in-transaction method=" + Locked.class.getName() + ".run");
     }
 
     static class OtherProvider {

@@ -17,7 +17,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
@@ -82,6 +85,21 @@ class OtherThreadsTest {
         VirtualThreadTaskExecutor virtual() {
             return new VirtualThreadTaskExecutor();
         }
+
+        @Bean
+        ExecutorService ofJdk() {
+            return started(Executors.newFixedThreadPool(1));
+        }
+
+        @Bean
+        ScheduledExecutorService single() {
+            return started(Executors.newSingleThreadScheduledExecutor());
+        }
+
+        private static <E extends Executor> E started(E executor) {
+            executor.execute(() -> {});
+            return executor;
+        }
     }
 
     static class Service {
@@ -110,6 +128,12 @@ class OtherThreadsTest {
             case "pool bean" -> app.getBean("taskExecutor", Executor.class);
             case "simple bean" -> app.getBean("simple", Executor.class);
             case "virtual bean" -> app.getBean("virtual", Executor.class);
+            case "JDK pool bean" -> (ThreadPoolExecutor) app.getBean("ofJdk");
+            case "delay on a bean" ->
+                task -> {
+                    var _ = app.getBean(ScheduledExecutorService.class).schedule(task, 1, TimeUnit.MILLISECONDS);
+                };
+            case "wrapped older pool" -> SessionGuard.follow(older);
             case "new thread" -> task -> new Thread(task).start();
             case "virtual thread" -> Thread::startVirtualThread;
             case "thread of a thread" -> task -> Thread.startVirtualThread(() -> Thread.startVirtualThread(task));
@@ -190,12 +214,15 @@ class OtherThreadsTest {
    pool bean          | refused        | refused
    simple bean        | refused        | refused
    virtual bean       | refused        | refused
-   virtual thread     | refused        | refused
+   JDK pool bean      | refused        | refused
+                    wrapped older pool | refused        | refused
+                    virtual thread     | refused        | refused
    thread of a thread | refused        | refused
    virtual executor   | refused        | refused
    mapConcurrent      | refused        | refused
    parallel stream    | refused        | refused
-   new thread         | refused        | commits
+   delay on a bean    | refused        | commits
+                    new thread         | refused        | commits
    pool of the method | refused        | commits
    runAsync           | refused        | commits
    older pool         | commits        | commits
@@ -254,9 +281,10 @@ class OtherThreadsTest {
             write(way("pool bean"), "born");
             replace(term);
             write(task -> older.execute(() -> way("pool bean").execute(task)), "request");
+            write(task -> older.execute(() -> way("JDK pool bean").execute(task)), "listener");
             Unguarded.run(() -> write(way("virtual thread"), "audit"));
         });
 
-        assertThat(rows()).containsExactlyInAnyOrder("born", "request", "audit");
+        assertThat(rows()).containsExactlyInAnyOrder("born", "request", "listener", "audit");
     }
 }

@@ -277,7 +277,7 @@ class TransactionalGuardTest {
 
         assertThat(new JdbcTemplate(small.getBean(DataSource.class))
                         .queryForList("SELECT election FROM mandate_fence WHERE resource LIKE ' due %'", String.class))
-                .containsExactlyInAnyOrder("order-1", "order-2");
+                .containsExactlyInAnyOrder("order-1", "order-2", "with-lock/order/1", "with-lock/order/2");
     }
 
     @Test

@@ -74,7 +74,12 @@ public interface SessionMarks {
         return true;
     }
 
-    /** Returns a text that is the same for two sessions only if they find the same fence with the same rights. */
+    /** Whether the server shows that this login may write the application's tables, and may not create the guard's. */
+default boolean writesButCannotCreate(Connection connection) throws SQLException {
+return false;
+}
+
+/** Returns a text that is the same for two sessions only if they find the same fence with the same rights. */
     String identity(Connection connection) throws SQLException;
 
     /** Returns the ids of the other sessions whose marks have this stamp. */
@@ -85,6 +90,11 @@ public interface SessionMarks {
      * a remedy.
      */
     Optional<String> end(FenceTable table, long stamp) throws SQLException;
+
+    /** Returns the other schemas of the database whose fence of this name may have sessions or transactions now. */
+    default List<String> otherHomes(FenceTable table) throws SQLException {
+        return List.of();
+    }
 
     /** Returns the schema in which the session finds the fence or would create it. A transaction may be open. */
     @Nullable

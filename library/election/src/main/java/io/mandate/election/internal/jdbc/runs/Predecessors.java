@@ -10,6 +10,7 @@ import io.mandate.election.internal.jdbc.fence.transaction.Lanes.Settings;
 import io.mandate.election.internal.jdbc.pools.SpareConnections;
 import io.mandate.election.internal.jdbc.sessions.FormerLeaders;
 import io.mandate.election.internal.jdbc.sessions.SessionFence;
+import io.mandate.election.internal.jdbc.sessions.SparedSessions;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
@@ -204,6 +205,10 @@ final class Predecessors {
                 FenceTable table = FenceTable.of(idle.connection(), new GuardSchema(place.schema), options);
                 FormerLeaders.endTransactions(table, term);
                 FormerLeaders.endSessions(table, term, dataSource);
+                if (options.schema() == null) {
+                    FormerLeaders.endInOtherSchemas(
+                            table, term, !SparedSessions.of(dataSource).areSpared());
+                }
             } finally {
                 if (wasReadOnly) {
                     connection.setReadOnly(true);

@@ -20,7 +20,7 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 /** Creates and checks the guard's tables on a job's own connection, and tells if the connection cannot use them. */
-final class FenceTables {
+public final class FenceTables {
     /** MySQL's errors for a database that is denied, not chosen or unknown, and for a denied table or column. */
     private static final Set<Integer> ERRORS_OF_MYSQL = Set.of(1044, 1046, 1049, 1142, 1143);
 
@@ -75,7 +75,7 @@ final class FenceTables {
      * Whether a failure shows that the tables are missing, or that the session may not write them. The two cases are
      * treated alike, because MySQL does not tell a user without privileges on a table whether the table exists.
      */
-    static boolean areOutOfReach(Connection connection, SQLException failure) throws SQLException {
+    public static boolean areOutOfReach(Connection connection, SQLException failure) throws SQLException {
         return SqlFailures.isMissingTable(failure)
                 || SqlFailures.isReadOnly(failure)
                 || STATES.contains(SqlStates.of(failure))
@@ -83,7 +83,7 @@ final class FenceTables {
                         && (connection.isClosed() || Dialect.of(connection) == Dialect.MYSQL));
     }
 
-    static SQLException withRemedy(SQLException failure) {
+    public static SQLException withRemedy(SQLException failure) {
         return new SQLException(
                 "the guard cannot write its table " + FenceTable.NAME + ": " + SqlFailures.summary(failure)
                         + ". Create the guard's tables in this database or schema, as by the migration in"

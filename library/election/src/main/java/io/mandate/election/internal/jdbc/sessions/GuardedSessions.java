@@ -18,11 +18,13 @@ import java.lang.annotation.Inherited;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -62,28 +64,68 @@ public final class GuardedSessions implements RunGuard {
      * @param isWithinLock whether the term is a lock's, which is released when the scope is closed
      */
     public static ThreadScope enter(Term term, SessionOptions options, boolean isWithinLock) {
-        GuardedSessions outer = current();
+        // The guard of a lock's holder gives way to that of its work, which may have other options.
+        GuardedSessions outer = current().without(guard -> guard.term == term && guard.isUntilUnlock());
         if (outer.covers(term)) {
             return ThreadScope.NONE;
         }
-        TermSessions added = new TermSessions(term, options);
-        List<TermSessions> all = new ArrayList<>(outer.guards);
-        all.add(added);
-        Runnable endOfOvertime = isWithinLock ? TermAccess.stateOf(term).allowOvertime() : () -> {};
-        return new GuardedSessions(all, outer.delayed, false)
-                .enter(RunContext.current())
-                .andThen(() -> {
-                    endOfOvertime.run();
-                    added.returned();
-                    if (isWithinLock && !term.remaining().isZero()) {
-                        try (var _ = RunContext.current()
-                                .withSessions(null)
-                                .unwatched()
-                                .enter()) {
-                            added.lift();
-                        }
-                    }
-                });
+        TermSessions added = new TermSessions(term, options, null);
+        if (isWithinLock) {
+            added.allowOvertime();
+        }
+        return outer.with(added).enter(RunContext.current()).andThen(() -> {
+            added.returned();
+            if (isWithinLock && !term.remaining().isZero()) {
+                lift(added);
+            }
+        });
+    }
+
+    /**
+     * Adds the guard of a lock to this thread, until any thread closes the scope. Locks may be released in any order.
+     *
+     * @param mayBeExtended is asked when a connection is borrowed
+     */
+    public static ThreadScope enterUntilUnlock(Term term, SessionOptions options, BooleanSupplier mayBeExtended) {
+        TermSessions added = new TermSessions(term, options, mayBeExtended);
+        Thread holder = Thread.currentThread();
+        current()
+                .without(guard -> guard.isUntilUnlock() && guard.isLifted())
+                .with(added)
+                .stay();
+        return () -> {
+            added.returned();
+            boolean isHolder = Thread.currentThread() == holder;
+            if (isHolder) {
+                current().without(guard -> guard == added).stay();
+                added.sweep();
+            }
+            if (!isHolder || !term.remaining().isZero()) {
+                lift(added);
+            }
+        };
+    }
+
+    private static void lift(TermSessions guard) {
+        try (var _ = RunContext.current().withSessions(null).unwatched().enter()) {
+            guard.lift();
+        }
+    }
+
+    private GuardedSessions with(TermSessions added) {
+        return new GuardedSessions(
+                Stream.concat(guards.stream(), Stream.of(added)).toList(), delayed, false);
+    }
+
+    private GuardedSessions without(Predicate<TermSessions> gone) {
+        return new GuardedSessions(guards.stream().filter(gone.negate()).toList(), delayed, isShared);
+    }
+
+    /** Makes these the guards of this thread, until an enclosing scope is closed. */
+    private void stay() {
+        var _ = RunContext.current()
+                .withSessions(guards.isEmpty() ? null : this)
+                .enter();
     }
 
     private ThreadScope enter(RunContext context) {
@@ -141,6 +183,11 @@ public final class GuardedSessions implements RunGuard {
     }
 
     @Override
+    public boolean marksSessions() {
+        return true;
+    }
+
+    @Override
     public boolean covers(Term term) {
         return guards.stream().anyMatch(guard -> guard.term == term);
     }
@@ -189,7 +236,7 @@ public final class GuardedSessions implements RunGuard {
     @Override
     public Connection connect(DataSource source, Callable<Connection> open) throws Exception {
         for (TermSessions guard : guards) {
-            guard.requireNoRefusal();
+            guard.beforeBorrowing();
         }
         Connection real = outside(open);
         if (guards.stream().allMatch(TermSessions::isLifted)) {

@@ -36,6 +36,9 @@ final class OwnSessions {
     /** How long a connection may take to show that a failed check was no outage. */
     private static final Duration VALIDATION_MAX = Duration.ofSeconds(5);
 
+    /** The SQLState with which a proxy that shares sessions is refused. */
+    static final String SHARED_SESSIONS = "0A0M1";
+
     /** The SQLState of a check whose statements have failed on a working connection: "feature not supported". */
     private static final String STATEMENTS_FAIL = "0A000";
 
@@ -178,8 +181,10 @@ final class OwnSessions {
         Optional<Long> id = marks.sessionId(connection);
         boolean isDirect = id.isEmpty() || id.get().equals(DriverInternals.idAtLogin(connection));
         if (!isDirect && isShared(marks, connection, more)) {
-            throw new SQLFeatureNotSupportedException("a proxy shares its sessions among clients, as PgBouncer does in"
-                    + " transaction mode; connect directly, or set pool_mode = session");
+            throw new SQLFeatureNotSupportedException(
+                    "a proxy shares its sessions among clients, as PgBouncer does in"
+                            + " transaction mode; connect directly, or set pool_mode = session",
+                    SHARED_SESSIONS);
         }
         PASSED.put(loginOf(connection), true);
         return true;

@@ -79,6 +79,8 @@ public final class SessionFence {
     /** The SQLState with which a term is refused. The guard's SQL functions use the same state. */
     public static final String REFUSED = "MN001";
 
+    public static final String SHARED_SESSIONS = OwnSessions.SHARED_SESSIONS;
+
     /**
      * How often marking a session is tried. After a take-over of the fence, a further round is needed only if the row
      * changes again before the session is marked.
@@ -122,17 +124,17 @@ public final class SessionFence {
         }
     }
 
-    /** Returns why a primary lacks the guard's tables, after an attempt to create them if the settings allow that. */
-    public static Optional<SQLException> lackOfTables(Connections connections, Settings settings) {
-        try (Connection connection = connections.open();
-                AutoCommit idle = AutoCommit.on(connection)) {
-            return OwnSessions.isReplica(idle.connection())
-                    ? Optional.empty()
-                    : FenceTables.lack(
-                            connection,
-                            new GuardSchema(settings.schema()),
-                            settings.timeout(),
-                            settings.createsTables());
+    /**
+ * Returns why a primary lacks the guard's tables for good.
+ *
+ * @param createsNow whether to create them if the settings allow that; otherwise only a login that cannot is examined
+ */
+public static Optional<SQLException> lackOfTables(Connections connections, Settings settings, boolean createsNow) {
+try (Connection connection = connections.open(); AutoCommit idle = AutoCommit.on(connection)) {
+if (OwnSessions.isReplica(idle.connection()) || !(createsNow || OwnSessions.marksOf(connection).writesButCannotCreate(connection))) {
+return Optional.empty();
+}
+return FenceTables.lack(connection, new GuardSchema(settings.schema()), settings.timeout(), settings.createsTables());
         } catch (SQLException | RuntimeException foundAtFirstUse) {
             return Optional.empty();
         }
@@ -371,6 +373,9 @@ public final class SessionFence {
             Term acting = new SessionTakeOver(marks, term, settings.endsSessions(), others).run(table);
             if (settings.endsSessions()) {
                 FormerLeaders.endTransactions(table, acting);
+                if (settings.schema() == null) {
+                    FormerLeaders.endInOtherSchemas(table, acting, true);
+                }
             }
             return acting;
         }

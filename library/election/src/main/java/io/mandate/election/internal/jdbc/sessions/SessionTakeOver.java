@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -119,7 +120,21 @@ final class SessionTakeOver {
         if (row == null || !row.isOf(term) || !FenceVersion.of(row.version()).isMarked()) {
             return;
         }
-        long stamp = FenceVersion.of(row.version()).stamp();
+        endHolders(table, FenceVersion.of(row.version()).stamp());
+    }
+
+    /** Ends the sessions that a former leader has under a fence, which stays as it is. */
+    void endWithoutRaising(FenceTable table, Predicate<FenceRow> isConcerned) throws SQLException {
+        FenceRow row = table.read("");
+        if (row != null
+                && isConcerned.test(row)
+                && Eviction.precedes(row.fence(), term)
+                && !lineage.isInherited(row.token(), row.fence().writer())) {
+            endHolders(table, FenceVersion.of(row.version()).stamp());
+        }
+    }
+
+    private void endHolders(FenceTable table, long stamp) throws SQLException {
         if (!marks.holders(table, stamp).isEmpty()) {
             LockSupport.parkNanos(Eviction.GRACE.toNanos());
             List<Long> stale = marks.holders(table, stamp);

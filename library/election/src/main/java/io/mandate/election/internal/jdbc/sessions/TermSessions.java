@@ -2,6 +2,7 @@ package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
+import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The database sessions of one call under a session guard, and of the tasks that it hands over. Thread-safe. */
@@ -44,7 +46,13 @@ final class TermSessions {
 
     private volatile @Nullable MarkedSession latest;
 
-    TermSessions(Term term, SessionOptions options) {
+    /** For the guard of a lock that was taken in code: whether the lock may be extended. Otherwise null. */
+    private final @Nullable BooleanSupplier mayBeExtended;
+
+    private @Nullable Runnable endOfOvertime;
+
+    TermSessions(Term term, SessionOptions options, @Nullable BooleanSupplier mayBeExtended) {
+        this.mayBeExtended = mayBeExtended;
         this.term = term;
         this.fence = new SessionFence(term, options.fence());
         this.options = options;
@@ -55,7 +63,27 @@ final class TermSessions {
         return isLifted;
     }
 
-    void returned() {
+    boolean isUntilUnlock() {
+        return mayBeExtended != null;
+    }
+
+    void beforeBorrowing() throws SQLException {
+        requireNoRefusal();
+        if (mayBeExtended != null && mayBeExtended.getAsBoolean()) {
+            allowOvertime();
+        }
+    }
+
+    synchronized void allowOvertime() {
+        if (endOfOvertime == null && threadsFreeNanos == null) {
+            endOfOvertime = TermAccess.stateOf(term).allowOvertime();
+        }
+    }
+
+    synchronized void returned() {
+        if (endOfOvertime != null) {
+            endOfOvertime.run();
+        }
         threadsFreeNanos = System.nanoTime() + (term.remaining().isZero() ? AFTERMATH_NANOS : 0);
     }
 

@@ -3,7 +3,6 @@ package io.mandate.spring.boot.autoconfigure;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.spring.boot.MandateConfigurationException;
-import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import javax.sql.DataSource;
@@ -18,7 +17,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * pool. Thread-safe.
  */
 final class DatabaseGuards implements TransactionalGuards {
-    private static final String ANY_RESOURCE = "the application";
 
     private final DataSource dataSource;
     private final PlatformTransactionManager transactions;
@@ -30,7 +28,7 @@ final class DatabaseGuards implements TransactionalGuards {
         this.transactions = transactions;
         this.properties = properties;
         try {
-            of(ANY_RESOURCE);
+            of(GuardProperties.ANY_RESOURCE);
         } catch (RuntimeException notYet) {
             // An application may start without its database. Its first guard tries again, and reports the failure.
         }
@@ -50,21 +48,8 @@ final class DatabaseGuards implements TransactionalGuards {
         }
     }
 
-    /**
-     * Starts the observer if a fence would use its answers. A routing data source is not observed, because only a
-     * caller can choose its target.
-     */
-    void observeWith(CommitObserver observer) {
-        if (EarlierEntities.arePossible()
-                && properties.refreshEntities()
-                && !properties.alwaysRefreshEntities()
-                && !(dataSource instanceof AbstractRoutingDataSource)) {
-            try {
-                observer.follow(properties.guard(dataSource, ANY_RESOURCE), hasTables);
-            } catch (IllegalArgumentException refused) {
-                // Ignore the invalid property here. It is reported when the application creates its first guard.
-            }
-        }
+    boolean hasTables() {
+        return hasTables;
     }
 
     /**

@@ -3,6 +3,8 @@ package io.mandate.spring.boot.autoconfigure;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.spring.boot.internal.jpa.EarlierEntities;
+import io.mandate.spring.boot.internal.jpa.EntityRefresh;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import java.time.Duration;
 import java.util.Optional;
@@ -10,6 +12,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 /**
  * The properties {@code mandate.guard.*}, which configure the guards on the application's data source.
@@ -41,15 +44,41 @@ public record GuardProperties(
         @DefaultValue("true") boolean endStaleTransactions,
         @DefaultValue("true") boolean refreshEntities,
         @DefaultValue("false") boolean alwaysRefreshEntities) {
+    static final String ANY_RESOURCE = "the application";
+
+    EntityRefresh entities() {
+        if (!refreshEntities) {
+            return EntityRefresh.NEVER;
+        }
+        return alwaysRefreshEntities ? EntityRefresh.ALWAYS : EntityRefresh.IF_IN_DOUBT;
+    }
+
+    /**
+     * Starts the observer if a fence would use its answers. A routing data source is not observed, because only a
+     * caller can choose its target.
+     */
+    void observe(DataSource dataSource, CommitObserver observer, boolean atOnce) {
+        if (EarlierEntities.arePossible()
+                && entities() == EntityRefresh.IF_IN_DOUBT
+                && !(dataSource instanceof AbstractRoutingDataSource)) {
+            try {
+                observer.follow(guard(dataSource, ANY_RESOURCE), atOnce);
+            } catch (IllegalArgumentException refused) {
+                // Ignore the invalid property here. It is reported when the application creates its first guard.
+            }
+        }
+    }
+
     JdbcGuard guard(DataSource dataSource, String resource) {
         return builder(dataSource).resource(resource).build();
     }
 
     TransactionalGuard applyTo(TransactionalGuard guard) {
-        if (!refreshEntities) {
-            return guard.keepingEntities();
-        }
-        return alwaysRefreshEntities ? guard.refreshingEntities() : guard;
+        return switch (entities()) {
+            case NEVER -> guard.keepingEntities();
+            case ALWAYS -> guard.refreshingEntities();
+            case IF_IN_DOUBT -> guard;
+        };
     }
 
     SessionGuard applyTo(SessionGuard guard) {

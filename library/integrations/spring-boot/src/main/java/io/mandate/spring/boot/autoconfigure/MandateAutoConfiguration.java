@@ -2,6 +2,7 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.internal.shared.RemovedProperty;
+import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.micrometer.ElectionMetrics;
@@ -12,7 +13,9 @@ import io.mandate.spring.boot.internal.annotations.GuardUse;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.internal.executors.FollowedExecutors;
 import io.mandate.spring.boot.internal.executors.FollowedSchedulers;
+import io.mandate.spring.boot.internal.jdbc.DirectAddress;
 import io.mandate.spring.boot.internal.jdbc.JobGuards;
+import io.mandate.spring.boot.internal.jdbc.LockFences;
 import io.mandate.spring.boot.internal.jdbc.PoolsBehindProxies;
 import io.mandate.spring.boot.internal.jdbc.SessionGuards;
 import io.mandate.spring.boot.internal.jdbc.WatchedDataSources;
@@ -24,6 +27,7 @@ import io.mandate.spring.boot.internal.properties.JobSettings;
 import io.mandate.spring.boot.internal.properties.JobSettings.SessionGuarding;
 import io.mandate.spring.boot.internal.scan.LeaderAnnotationsConfiguration;
 import io.mandate.spring.boot.internal.shedlock.GuardedSchedulerLocks;
+import io.mandate.spring.boot.internal.shedlock.LocksInCode;
 import io.mandate.spring.boot.internal.shedlock.ProviderLocks;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.spring.integration.MandateLockRegistry;
@@ -191,7 +195,7 @@ public class MandateAutoConfiguration {
                 GuardProperties properties,
                 CommitObserver observer) {
             DatabaseGuards guards = new DatabaseGuards(dataSource, transactions, properties);
-            guards.observeWith(observer);
+            properties.observe(dataSource, observer, guards.hasTables());
             return guards;
         }
 
@@ -213,6 +217,26 @@ public class MandateAutoConfiguration {
             return new SessionGuards(beans, SessionGuarding.of(environment), guards::applyTo);
         }
 
+        /** There is none with {@code mandate.enabled=false}, because each start would issue the same tokens again. */
+        @Bean
+        @Lazy
+        @Nullable
+        LockFences mandateLockFences(ListableBeanFactory beans, Environment environment, GuardProperties guards) {
+            if (!MandateProperties.isEnabled(environment) || !JobDefaults.hasDatabase(beans)) {
+                return null;
+            }
+            return new LockFences(
+                    beans,
+                    guards::builder,
+                    guards.createTables(),
+                    SessionGuarding.of(environment).unguardedDataSources(),
+                    guards.entities(),
+                    main -> {
+                        guards.applyTo(SessionGuard.on()).requireTables(main);
+                        guards.observe(main, beans.getBean(CommitObserver.class), false);
+                    });
+        }
+
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static LazyGuardUse mandateGuardUse(ConfigurableListableBeanFactory beans, Environment environment) {
@@ -222,14 +246,21 @@ public class MandateAutoConfiguration {
 
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static DirectAddress mandateDirectAddress() {
+            return new DirectAddress();
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static WatchedDataSources mandateWatchedDataSources(
-                ListableBeanFactory beans, Environment environment, LazyGuardUse use) {
+                ConfigurableListableBeanFactory beans,
+                Environment environment,
+                LazyGuardUse use,
+                DirectAddress direct) {
             SessionGuarding guarding = SessionGuarding.of(environment);
-            return new WatchedDataSources(
-                    beans,
-                    guarding,
-                    use.found(),
-                    guardsLocks(environment) ? ProviderLocks::warnOfLockInCode : () -> {});
+            SingletonSupplier<Boolean> hasLocks =
+                    SingletonSupplier.of(() -> MandateProperties.isEnabled(environment) && GuardUse.hasLocks(beans));
+            return new WatchedDataSources(beans, guarding, use.found(), hasLocks::obtain, direct);
         }
 
         @Bean
@@ -242,12 +273,6 @@ public class MandateAutoConfiguration {
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static FollowedSchedulers mandateFollowedSchedulers(LazyGuardUse use) {
             return new FollowedSchedulers(use.found());
-        }
-
-        @Bean
-        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static BeanPostProcessor mandateProviderLocks(Environment environment) {
-            return ProviderLocks.watcher(guardsLocks(environment));
         }
 
         @Bean
@@ -278,9 +303,10 @@ public class MandateAutoConfiguration {
      */
     @Configuration(proxyBeanMethods = false)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    @ConditionalOnClass(name = ProviderLocks.SCHEDULER_LOCK)
+    @ConditionalOnClass(name = "net.javacrumbs.shedlock.core.LockProvider")
     static class SchedulerLocks {
         @Bean
+        @ConditionalOnClass(name = ProviderLocks.SCHEDULER_LOCK)
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static Advisor mandateSchedulerLockAdvisor(ConfigurableListableBeanFactory beans, Environment environment) {
             return GuardedSchedulerLocks.advisor(beans, areGuarded(beans, environment));
@@ -319,6 +345,12 @@ public class MandateAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MandateLockProvider.class)
     static class ShedLock {
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static LocksInCode mandateLocksInCode(ConfigurableListableBeanFactory beans, Environment environment) {
+            return new LocksInCode(beans, SchedulerLocks.areGuarded(beans, environment));
+        }
+
         @Bean
         @ConditionalOnMissingBean(LockProvider.class)
         MandateLockProvider mandateLockProvider(LeaseStore store) {

@@ -3,12 +3,14 @@ package io.mandate.spring.boot.jdbc;
 import io.mandate.election.Term;
 import io.mandate.election.guard.jdbc.FencedTransaction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.guard.jdbc.LockGuard;
 import io.mandate.election.guard.jdbc.ReadTime;
 import io.mandate.spring.boot.internal.calls.LostSessions;
 import io.mandate.spring.boot.internal.calls.SuspendedFence;
 import io.mandate.spring.boot.internal.jdbc.EarlierReads;
 import io.mandate.spring.boot.internal.jdbc.UnfencedLocks;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
+import io.mandate.spring.boot.internal.jpa.EntityRefresh;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -38,7 +40,7 @@ final class TransactionFences implements TransactionSynchronization {
 
     private final SuspendedFence suspension = SuspendedFence.register();
 
-    private final EarlierEntities entities = new EarlierEntities();
+    private final EarlierEntities entities = EarlierEntities.failingAtOnce();
 
     private long entered;
 
@@ -60,6 +62,7 @@ final class TransactionFences implements TransactionSynchronization {
     FencedTransaction enter(JdbcGuard guard, JdbcTemplate jdbc, Term term, Connection connection, EntityRefresh refresh)
             throws SQLException {
         EarlierReads.fenced();
+        LockGuard.acceptOldSnapshot(connection, term);
         for (Fence fence : fences) {
             if (fence.guard == guard && fence.term == term && fence.transaction.isFenced()) {
                 fence.transaction.enter(connection);

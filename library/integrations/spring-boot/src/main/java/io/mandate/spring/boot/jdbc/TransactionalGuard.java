@@ -2,6 +2,7 @@ package io.mandate.spring.boot.jdbc;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.spring.boot.internal.jpa.EntityRefresh;
 import java.util.Objects;
 import java.util.function.Supplier;
 import javax.sql.DataSource;

@@ -190,7 +190,12 @@ public final class PostgresMarks implements SessionMarks {
     }
 
     @Override
-    public String identity(Connection connection) throws SQLException {
+public boolean writesButCannotCreate(Connection connection) throws SQLException {
+return mayOwnTables(connection) && !isTrue(connection, "coalesce(has_schema_privilege(current_schema(), 'CREATE'), false)");
+}
+
+@Override
+public String identity(Connection connection) throws SQLException {
         return MySqlSession.url(connection)
                 + text(connection, onPrimary("concat_ws(' ', current_user, current_schemas(false))"));
     }
@@ -264,10 +269,25 @@ public final class PostgresMarks implements SessionMarks {
     }
 
     private static Sql key(FenceTable table, String relation, Sql stamp) {
-        long hash = ByteBuffer.wrap(Eviction.hash(table.resource())).getLong();
-        return Sql.of("(?::bigint # (" + relation + "::bigint << 16) # (", hash)
+        return Sql.of("(?::bigint # (" + relation + "::bigint << 16) # (", hashOf(table))
                 .plus(stamp)
                 .plus(")::bigint)");
+    }
+
+    private static long hashOf(FenceTable table) {
+        return ByteBuffer.wrap(Eviction.hash(table.resource())).getLong();
+    }
+
+    /** A transaction has a lock on its fence's table, and the number of a mark contains that table's OID. */
+    @Override
+    public List<String> otherHomes(FenceTable table) throws SQLException {
+        return onPrimary(Sql.of(
+                                "nspname FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace")
+                        .plus(" WHERE relname = ? AND c.oid <> to_regclass(?)", FenceTable.NAME, table.name())
+                        .plus(" AND c.oid::bigint IN (SELECT coalesce(relation::bigint,")
+                        .plus(" (((classid::bigint << 32) | objid::bigint) # ?::bigint) >> 16)", hashOf(table))
+                        .plus(" FROM pg_catalog.pg_locks WHERE pid <> pg_backend_pid())"))
+                .rows(table.connection(), table.timeout(), row -> row.getString(1));
     }
 
     @Override

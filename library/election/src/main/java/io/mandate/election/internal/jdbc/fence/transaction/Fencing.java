@@ -27,6 +27,7 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -53,11 +54,21 @@ final class Fencing {
     private final GuardSchema schema;
     private final FenceExpiry expiry;
     private final TableCheck check;
+    private final Function<PostgresEviction, FenceLock> onPostgres;
 
     /** The locking strategy for the database; null until a connection has shown which database it is. */
     private volatile @Nullable FenceLock way;
 
     Fencing(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
+        this(dataSource, options, schema, PostgresLock::new);
+    }
+
+    Fencing(
+            DataSource dataSource,
+            JdbcGuardOptions options,
+            GuardSchema schema,
+            Function<PostgresEviction, FenceLock> onPostgres) {
+        this.onPostgres = onPostgres;
         this.dataSource = dataSource;
         this.options = options;
         this.schema = schema;
@@ -93,6 +104,12 @@ final class Fencing {
      */
     void advance(Connection connection, Term term) throws SQLException {
         passInCallers(connection, term, Marking.NONE);
+    }
+
+    /** As {@link #advance}, and returns whether a guarded write may have committed since the application's reads. */
+    boolean advance(FenceTable table, Term term, @Nullable LaterWrites later) throws SQLException {
+        return pass(table, term, Marking.NONE, way(table).mayHaveSnapshot(table.connection()), later)
+                .mayOutdateReads();
     }
 
     /**
@@ -211,7 +228,7 @@ final class Fencing {
         if (table.dialect() == Dialect.POSTGRESQL) {
             PostgresServer server = PostgresServer.of(table.connection(), table.timeout());
             if (server.isPostgres()) {
-                return new PostgresLock(PostgresEviction.of(table, server, evicts));
+                return onPostgres.apply(PostgresEviction.of(table, server, evicts));
             }
         }
         return new PlainLock();

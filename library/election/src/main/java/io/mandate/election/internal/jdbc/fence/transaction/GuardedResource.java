@@ -5,12 +5,15 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.jdbc.fence.Eviction;
+import io.mandate.election.internal.jdbc.fence.FenceLock;
 import io.mandate.election.internal.jdbc.fence.FenceRow;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.GuardSchema;
 import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
 import io.mandate.election.internal.jdbc.fence.expiry.FencePurge;
 import io.mandate.election.internal.jdbc.fence.operations.Operations;
+import io.mandate.election.internal.jdbc.fence.postgres.PostgresEviction;
+import io.mandate.election.internal.jdbc.fence.postgres.PostgresLock;
 import io.mandate.election.internal.jdbc.fence.tables.TableCreation;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
@@ -21,6 +24,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
@@ -38,10 +42,14 @@ public final class GuardedResource {
     final Operations operations;
 
     public GuardedResource(DataSource dataSource, JdbcGuardOptions options) {
+        this(dataSource, options, PostgresLock::new);
+    }
+
+    GuardedResource(DataSource dataSource, JdbcGuardOptions options, Function<PostgresEviction, FenceLock> onPostgres) {
         this.dataSource = dataSource;
         this.options = options;
         this.schema = new GuardSchema(options.schema());
-        this.fence = new Fencing(dataSource, options, schema);
+        this.fence = new Fencing(dataSource, options, schema, onPostgres);
         this.operations = new Operations(options, schema);
     }
 

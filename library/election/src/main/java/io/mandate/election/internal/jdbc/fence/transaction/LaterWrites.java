@@ -88,6 +88,8 @@ final class LaterWrites {
         }
         List<Sighting> found = Sql.of("SELECT " + FenceRow.COLUMNS + ", xmin::text, " + PostgresSnapshot.COLUMNS)
                 .plus(" FROM " + table.name() + " WHERE resource = ?", table.resource())
+                // At SERIALIZABLE, this read would conflict with the writers of other resources.
+                .plus(" AND current_setting('transaction_isolation') <> 'serializable'")
                 .rows(
                         table.connection(),
                         table.timeout(),

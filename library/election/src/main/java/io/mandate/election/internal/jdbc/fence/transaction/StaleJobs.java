@@ -1,6 +1,7 @@
 package io.mandate.election.internal.jdbc.fence.transaction;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.jdbc.fence.FenceRow;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.mysql.MySqlEviction;
 import io.mandate.election.internal.jdbc.fence.postgres.PostgresEviction;
@@ -8,6 +9,7 @@ import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Ends the transactions that former leaders of an election have open in any of its jobs that count exactly once
@@ -27,13 +29,17 @@ public final class StaleJobs {
     private StaleJobs() {}
 
     /** Ends them in one fence table, of which any row is given, on a connection with auto-commit. */
-    public static void end(FenceTable table, Term term) throws SQLException {
+    public static void end(FenceTable table, Term term, Predicate<FenceRow> isConcerned) throws SQLException {
         if (table.dialect() != Dialect.POSTGRESQL && table.dialect() != Dialect.MYSQL) {
             return;
         }
-        List<String> resources = Sql.of("/*NO LOAD BALANCE*/ SELECT resource FROM " + table.name())
+        List<String> resources = Sql.of(
+                        "/*NO LOAD BALANCE*/ SELECT " + FenceRow.COLUMNS + ", resource FROM " + table.name())
                 .plus(" WHERE election = ? AND " + OF_JOBS, term.election())
-                .rows(table.connection(), table.timeout(), row -> row.getString(1))
+                .rows(
+                        table.connection(),
+                        table.timeout(),
+                        row -> isConcerned.test(FenceRow.of(row)) ? row.getString(4) : "")
                 .stream()
                 .filter(name -> name.startsWith(Lanes.OF_JOBS) || name.startsWith(Lanes.PREFIX))
                 .toList();

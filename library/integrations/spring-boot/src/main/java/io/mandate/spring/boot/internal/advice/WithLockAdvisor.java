@@ -7,6 +7,7 @@ import io.mandate.election.LockMovedException;
 import io.mandate.election.Term;
 import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.run.Terms;
+import io.mandate.election.spi.jdbc.ThreadScope;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.spring.boot.Elections;
 import io.mandate.spring.boot.LockNotAcquiredException;
@@ -18,9 +19,11 @@ import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;
 import io.mandate.spring.boot.internal.calls.CallerTransactions;
 import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.DeclaredTransactions;
+import io.mandate.spring.boot.internal.calls.Gate;
 import io.mandate.spring.boot.internal.calls.SharedAdmission;
 import io.mandate.spring.boot.internal.checks.JobObserver;
 import io.mandate.spring.boot.internal.jdbc.EarlierReads;
+import io.mandate.spring.boot.internal.jdbc.LockFences;
 import io.mandate.spring.boot.internal.jdbc.UnfencedLocks;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -61,7 +64,12 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
 
     /** An annotation, parsed. */
     private record Lock(
-            Method method, String name, Optional<Expression> key, Duration timeout, Optional<Duration> holdLimit) {}
+            Method method,
+            String name,
+            Optional<Expression> key,
+            Duration timeout,
+            Optional<Duration> holdLimit,
+            boolean isGuarded) {}
 
     /**
      * Identifies a lock. It includes the advisor, because two application contexts can have locks of the same name in
@@ -72,18 +80,24 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
     private final Calls calls;
     private final Supplier<Elections> elections;
     private final Supplier<Optional<JobObserver>> observer;
+    private final SingletonSupplier<Optional<LockFences>> fences;
     private final Consumer<String> names;
     private final AnnotationTexts texts;
     private final Map<MethodClassKey, Lock> locks = new ConcurrentHashMap<>();
 
-    /** @param names receives the name in each annotation before its first lock is built */
+    /**
+     * @param fences gives the guard of locks, if the application has a database
+     * @param names receives the name in each annotation before its first lock is built
+     */
     public WithLockAdvisor(
             ObjectProvider<Elections> elections,
             ObjectProvider<JobObserver> observers,
+            Supplier<Optional<LockFences>> fences,
             Consumer<String> names,
             AnnotationTexts texts,
             Calls calls) {
         this.calls = calls;
+        this.fences = SingletonSupplier.of(fences);
         this.names = names;
         this.elections = SingletonSupplier.of(elections::getObject);
         this.observer = SingletonSupplier.of(() -> observers.stream().findFirst());
@@ -115,11 +129,27 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
             Lock lock = lock(method, type);
             open(lock, lock.name + (lock.key.isPresent() ? "/" + LockKeys.LONGEST : ""))
                     .closeAsync();
+            requireGuard(lock);
             return Optional.of(lock.name).filter(name -> lock.key.isEmpty());
         } catch (IllegalArgumentException | ExpressionException refused) {
             throw new MandateConfigurationException(
                     refused, "Correct @WithLock on " + ClassUtils.getQualifiedMethodName(method) + ".");
         }
+    }
+
+    private void requireGuard(Lock lock) {
+        try {
+            fencesOf(lock).ifPresent(present -> present.check());
+        } catch (IllegalArgumentException refused) {
+            throw new MandateConfigurationException(
+                    refused,
+                    "Correct that, or set @WithLock(guarded = false) on "
+                            + ClassUtils.getQualifiedMethodName(lock.method) + ".");
+        }
+    }
+
+    private Optional<LockFences> fencesOf(Lock lock) {
+        return lock.isGuarded ? fences.obtain() : Optional.empty();
     }
 
     private Lock lock(Method called, Class<?> type) {
@@ -148,7 +178,8 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
                 texts.resolve(annotation.name()),
                 Optional.of(annotation.key()).filter(StringUtils::hasText).map(key -> LockKeys.parse(key, method)),
                 timeout,
-                texts.duration("holdLimit", annotation.holdLimit()));
+                texts.duration("holdLimit", annotation.holdLimit()),
+                annotation.guarded());
     }
 
     private DistributedLock open(Lock lock, String name) {
@@ -163,9 +194,10 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
         Lock lock = lock(call.getMethod(), AopUtils.getTargetClass(bean));
         String name = lock.name
                 + lock.key.map(key -> "/" + key(lock, key, bean, call)).orElse("");
-        EarlierReads reads = Calls.JDBC && !isHeld(name) ? new EarlierReads() : null;
+
+        EarlierReads reads = Calls.JDBC && !lock.isGuarded && !isHeld(name) ? new EarlierReads() : null;
         boolean followsReads = reads != null && followsReads(call);
-        Object result = calls.proceed(call, (caller, transactions) -> admit(lock, name, caller, transactions));
+        Object result = calls.proceed(call, gate(lock, name, call));
         boolean isUnfenced = reads != null && !reads.areFenced();
         if (isUnfenced && !DeclaredTransactions.isReadOnly(call)) {
             UnfencedLocks.add(lock.name);
@@ -176,6 +208,29 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
         }
         observer.get().ifPresent(test -> test.locked(name, stale));
         return result;
+    }
+
+    private Gate gate(Lock lock, String name, MethodInvocation call) {
+        return new Gate() {
+            @Override
+            public CompletableFuture<Optional<Admission>> admit(Terms caller, CallerTransactions transactions) {
+                return WithLockAdvisor.this.admit(lock, name, caller, transactions);
+            }
+
+            @Override
+            public ThreadScope guard(Term term) {
+                Optional<LockFences> guard = fencesOf(lock);
+                if (guard.isEmpty()) {
+                    return ThreadScope.NONE;
+                }
+                CallerTransactions ofCaller = Calls.transactionsOfThread();
+                return guard.get()
+                        .enter(
+                                term,
+                                !ofCaller.active().isEmpty() && !DeclaredTransactions.leavesCaller(call),
+                                !calls.within(call, ofCaller).active().isEmpty());
+            }
+        };
     }
 
     /** Whether this thread or one of its transactions has the lock already. */

@@ -2,6 +2,7 @@ package io.mandate.spring.boot.internal.annotations;
 
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.LeaderTasks;
+import io.mandate.spring.boot.WithLock;
 import io.mandate.spring.boot.internal.shedlock.ProviderLocks;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -55,17 +56,25 @@ public enum GuardUse {
         return declares(beans, GuardedMethods::isJob, TASKS);
     }
 
+    /** Whether a bean has a guarded {@code @WithLock} method. */
+    public static boolean hasLocks(ConfigurableListableBeanFactory beans) {
+        return declares(
+                beans,
+                (method, type) -> AnnotatedElementUtils.findAllMergedAnnotations(method, WithLock.class).stream().anyMatch(WithLock::guarded));
+    }
+
     /** Whether a bean takes locks of ShedLock, by its annotation or in code. */
     public static boolean hasShedLock(ConfigurableListableBeanFactory beans) {
         return declares(
                 beans,
                 (method, type) -> AnnotatedElementUtils.isAnnotated(method, ProviderLocks.SCHEDULER_LOCK),
-                "net.javacrumbs.shedlock.core.");
+                "net.javacrumbs.shedlock.core.",
+                "io.mandate.shedlock.");
     }
 
     /** Whether a bean has such a method, or a field or a parameter of such a type. */
     private static boolean declares(
-            ConfigurableListableBeanFactory beans, BiPredicate<Method, Class<?>> wanted, String injected) {
+            ConfigurableListableBeanFactory beans, BiPredicate<Method, Class<?>> wanted, String... injected) {
         return Stream.of(beans.getBeanNamesForType(Object.class, true, false))
                 .flatMap(name -> Stream.ofNullable(typeOf(beans, name)))
                 .map(ClassUtils::getUserClass)
@@ -111,7 +120,7 @@ public enum GuardUse {
         return OF_PLATFORM.matcher(type.getName()).lookingAt();
     }
 
-    private static boolean declares(Class<?> type, BiPredicate<Method, Class<?>> wanted, String injected) {
+    private static boolean declares(Class<?> type, BiPredicate<Method, Class<?>> wanted, String... injected) {
         try {
             return Stream.of(ReflectionUtils.getAllDeclaredMethods(type)).anyMatch(method -> wanted.test(method, type))
                     || Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
@@ -127,11 +136,11 @@ public enum GuardUse {
     }
 
     /** Looks at the names of the types, which include those within a provider or a list. */
-    private static boolean injects(Class<?> type, String name) {
+    private static boolean injects(Class<?> type, String... names) {
         Stream<Type> parameters = Stream.concat(
                         Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
                 .flatMap(member -> Stream.of(member.getGenericParameterTypes()));
         return Stream.concat(Stream.of(type.getDeclaredFields()).map(Field::getGenericType), parameters)
-                .anyMatch(injected -> injected.getTypeName().contains(name));
+                .anyMatch(injected -> Stream.of(names).anyMatch(injected.getTypeName()::contains));
     }
 }

@@ -95,7 +95,7 @@ public final class Calls {
      * Returns the caller's transactions as they apply to the called method. None of them is active if the method
      * suspends them.
      */
-    CallerTransactions within(MethodInvocation call, CallerTransactions transactions) {
+    public CallerTransactions within(MethodInvocation call, CallerTransactions transactions) {
         return !transactions.active().isEmpty() && DeclaredTransactions.suspendsCaller(call, beans)
                 ? transactions.suspended()
                 : transactions;

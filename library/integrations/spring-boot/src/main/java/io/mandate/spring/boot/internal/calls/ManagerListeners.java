@@ -17,6 +17,13 @@ import org.springframework.transaction.support.TransactionSynchronization;
  * the start and end of transactions to {@link ThreadTransactions}.
  */
 public final class ManagerListeners implements BeanPostProcessor {
+    private final Runnable afterBegin;
+
+    /** @param afterBegin runs on the thread of each new transaction, and must not throw */
+    public ManagerListeners(Runnable afterBegin) {
+        this.afterBegin = afterBegin;
+    }
+
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof AbstractPlatformTransactionManager manager) {
@@ -29,7 +36,7 @@ public final class ManagerListeners implements BeanPostProcessor {
     }
 
     /** Listens to one transaction manager, and also serves as that manager's identity. */
-    private static final class Listener implements TransactionExecutionListener {
+    private final class Listener implements TransactionExecutionListener {
         @Override
         public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
             if (failure == null && execution.isNewTransaction()) {
@@ -37,6 +44,7 @@ public final class ManagerListeners implements BeanPostProcessor {
                         this,
                         execution,
                         execution instanceof DefaultTransactionStatus status && status.isNewSynchronization()));
+                afterBegin.run();
             }
         }
 

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.internal.executors;
 
+import io.mandate.election.internal.run.ExecutorCalls;
 import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.FrameworkJobs;
@@ -36,6 +37,7 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
  * Propagates the context of a job with a guard to the tasks that it submits to Spring's executors and to the
@@ -55,12 +57,6 @@ public final class AsyncCalls {
             "executor-not-followed",
             "with this version of Spring, a job with a guard may not know the tasks that it gives to this executor",
             "upgrade Mandate, or use an @Async method");
-
-    private static final CallerWarning NOT_WRAPPED = new CallerWarning(
-            AsyncCalls.class,
-            "task-not-followed",
-            "a comparable task does not get the guard of its job, because a priority queue needs it as it is",
-            "let the task run what SessionGuard.handOver has returned on the job's thread");
 
     private AsyncCalls() {}
 
@@ -82,11 +78,7 @@ public final class AsyncCalls {
         return !proxy.isFrozen() && Stream.of(proxy.getAdvisors()).anyMatch(AsyncAnnotationAdvisor.class::isInstance);
     }
 
-    /**
-     * Adds a task decorator to an executor that takes one. A {@code @GuardedJob} is propagated only by
-     * {@code ThreadPoolTaskExecutor} and {@code SimpleAsyncTaskExecutor}; other executors propagate only a
-     * {@link SessionGuard}.
-     */
+    /** Adds a task decorator to an executor that takes one. */
     static void decorateIfKnown(Object executor) {
         switch (executor) {
             case ThreadPoolTaskExecutor _ -> decorate(executor);
@@ -94,12 +86,18 @@ public final class AsyncCalls {
             case ConcurrentTaskExecutor _ ->
                 Optional.ofNullable(new DirectFieldAccessor(executor).getPropertyValue("adaptedExecutor"))
                         .ifPresent(AsyncCalls::decorateIfKnown);
-            case TaskExecutorAdapter _ -> {
-                TaskSubmission submission = TaskSubmission.undelayed(Duration.ZERO);
-                addDecorator(executor, (given, task) -> inQueue(task, work -> SessionGuard.handOver(work, submission)));
-            }
+            case TaskExecutorAdapter _ -> decorate(executor);
             default -> {}
         }
+    }
+
+    /** Whether {@link #decorateIfKnown} or {@link FollowedSchedulers} sees to an executor of this kind. */
+    static boolean isKnown(Object executor) {
+        return executor instanceof ThreadPoolTaskExecutor
+                || executor instanceof SimpleAsyncTaskExecutor
+                || executor instanceof ConcurrentTaskExecutor
+                || executor instanceof TaskExecutorAdapter
+                || executor instanceof ThreadPoolTaskScheduler;
     }
 
     /** Adds a task decorator to a scheduler. Returns false if it takes none. */
@@ -164,11 +162,7 @@ public final class AsyncCalls {
      */
     private static Runnable inQueue(Runnable task, UnaryOperator<Callable<Object>> handOver) {
         Runnable wrapped = handedOver(task, handOver);
-        if (wrapped != task && task instanceof Comparable) {
-            NOT_WRAPPED.log("type=" + task.getClass().getName());
-            return task;
-        }
-        return wrapped;
+        return wrapped != task && ExecutorCalls.mustStay(task) ? task : wrapped;
     }
 
     static Runnable handedOver(Runnable task, UnaryOperator<Callable<Object>> handOver) {

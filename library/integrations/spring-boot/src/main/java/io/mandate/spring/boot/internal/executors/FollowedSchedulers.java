@@ -3,6 +3,7 @@ package io.mandate.spring.boot.internal.executors;
 import io.mandate.spring.boot.internal.annotations.GuardUse;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.ProxyFactory;
@@ -48,7 +49,8 @@ public final class FollowedSchedulers implements BeanPostProcessor, Ordered {
                 || use.get() == GuardUse.NONE) {
             return bean;
         }
-        boolean getsProxy = canBeExtended(ClassUtils.getUserClass(bean));
+        boolean getsProxy = canBeExtended(
+                ClassUtils.getUserClass(bean), own -> !own.getName().startsWith(SPRING));
         boolean isDecorated =
                 (!isPool || !getsProxy || AsyncCalls.hasDecorator(bean)) && AsyncCalls.decorateScheduler(bean);
         return getsProxy ? proxy(bean, new ScheduledTasks(isDecorated)) : bean;
@@ -77,10 +79,10 @@ public final class FollowedSchedulers implements BeanPostProcessor, Ordered {
     }
 
     /** A final method and the reader of a field would use the proxy's own fields, which are empty. */
-    private static boolean canBeExtended(Class<?> type) {
-        int hidden = Modifier.PRIVATE | Modifier.STATIC;
+    static boolean canBeExtended(Class<?> type, Predicate<Class<?>> isExamined) {
+        int hidden = Modifier.PRIVATE | Modifier.PROTECTED | Modifier.STATIC;
         return (type.getModifiers() & (Modifier.FINAL | Modifier.PRIVATE)) == 0
-                && Stream.<Class<?>>iterate(type, own -> !own.getName().startsWith(SPRING), Class::getSuperclass)
+                && Stream.<Class<?>>iterate(type, isExamined, Class::getSuperclass)
                         .flatMap(own -> Stream.<Member>concat(
                                 Stream.of(own.getDeclaredFields()).filter(field -> !field.isSynthetic()),
                                 Stream.of(own.getDeclaredMethods())

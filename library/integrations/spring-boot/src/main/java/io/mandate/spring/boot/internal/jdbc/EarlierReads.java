@@ -9,16 +9,16 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Warns when a {@code @WithLock} method may see stale data, because its thread had a database snapshot or loaded JPA
- * entities before it took the lock. There is no warning if the method calls any guard's fence, even a fence that does
- * not refresh entities. An instance monitors one call.
+ * Warns when a {@code @WithLock} method with {@code guarded = false} may see stale data, because its thread had a
+ * database snapshot or loaded JPA entities before it took the lock. There is no warning if the method calls any guard's
+ * fence, even a fence that does not refresh entities. An instance monitors one call.
  */
 public final class EarlierReads {
     private static final CallerWarning WARNING = new CallerWarning(
             EarlierReads.class,
             "read-before-lock",
             "its snapshot or its JPA entities are older than its lock, and can lack what the last holder wrote",
-            "take the lock before the first read, or call a guard's fence in the method");
+            "take the lock before the first read, or remove guarded = false");
 
     private static final ThreadLocal<AtomicLong> FENCES = ThreadLocal.withInitial(AtomicLong::new);
 

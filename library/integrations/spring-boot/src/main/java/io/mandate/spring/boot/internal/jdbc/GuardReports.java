@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -63,6 +65,15 @@ public final class GuardReports {
     private final Map<List<String>, Report> jobs = new ConcurrentHashMap<>();
     private final Map<String, Report> schedulerLocks = new ConcurrentHashMap<>();
 
+    private volatile Set<String> leftOut = Set.of();
+    private volatile boolean isMainLeftOut;
+
+    /** Notes the data sources that the session guard leaves out, and whether the main one is among them. */
+    void leaveOut(Set<String> dataSources, boolean hasMain) {
+        leftOut = dataSources;
+        isMainLeftOut = hasMain;
+    }
+
     /** Notes the bean name of a data source that is watched, unless it has one. */
     public void name(DataSource unwatched, String bean) {
         names.putIfAbsent(unwatched, bean);
@@ -114,7 +125,11 @@ public final class GuardReports {
         }
 
         private Map<String, Object> describe() {
-            Map<String, Object> shown = new TreeMap<>(Map.of("form", word(form)));
+            Map<String, Object> shown =
+                    new TreeMap<>(Map.of("form", word(form == Form.SESSION && isMainLeftOut ? Form.NONE : form)));
+            if (form == Form.SESSION && !leftOut.isEmpty()) {
+                shown.put("unguardedDataSources", new TreeSet<>(leftOut));
+            }
             Uses uses = last;
             if (uses != null) {
                 Map<String, String> dataSources = new TreeMap<>();

@@ -1,5 +1,7 @@
 package io.mandate.spring.boot.internal.jdbc;
 
+import java.util.LinkedHashMap;
+import java.util.Collections;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
@@ -8,21 +10,14 @@ import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.properties.JobSettings;
 import io.mandate.spring.boot.internal.properties.JobSettings.SessionGuarding;
 import java.sql.SQLException;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.scope.ScopedObject;
-import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.beans.factory.support.ScopeNotActiveException;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -42,8 +37,8 @@ public final class SessionGuards {
     /** The guard, which knows the data sources that were checked so far. */
     private volatile SessionGuard guard;
 
-    /** The only or primary data source, once it is checked; null if it routes to others. */
-    private volatile @Nullable WatchedDataSource main;
+    /** The data sources that were checked and route to no others, with the main one first. */
+private final Map<String, WatchedDataSource> plain = Collections.synchronizedMap(new LinkedHashMap<>());
 
     /** @param settings applies the properties to a guard */
     public SessionGuards(ListableBeanFactory beans, SessionGuarding guarding, UnaryOperator<SessionGuard> settings) {
@@ -67,104 +62,86 @@ public final class SessionGuards {
 
     /** Checks what the application's other beans and migrations decide, if any work has asked for the guard. */
     public void checkAfterStartup() {
-        WatchedDataSource watched = main;
-        if (watched == null) {
-            return;
-        }
-        beans.getBeansOfType(DataSourceTransactionManager.class, false, false).forEach((name, manager) -> {
-            if (manager.getDataSource() == watched.unwatched()) {
-                throw new MandateConfigurationException(
-                        "The transaction manager '" + name
-                                + "' has the object behind the DataSource bean, so its transactions would have no"
-                                + " guard.",
-                        "Inject the DataSource bean into its @Bean method.");
-            }
-        });
-        try {
-            guard.requireTables(watched);
-        } catch (GuardException missing) {
+        plain.forEach((name, watched) -> {
+try {
+if (DataSourceBeans.isMain(beans, name)) {
+DataSourceBeans.requireNoBypass(beans, watched);
+guard.requireTables(watched);
+} else {
+guard.requireTablesIfWritten(watched);
+}
+} catch (GuardException missing) {
+throw new MandateConfigurationException(missing, "Do one of these for the data source '" + name + "', or set guarded = false on Mandate's annotations.");
+}
+});
+}
+
+    /** Fails the startup if a job could write through R2DBC, unless the application has said that it may. */
+    public void requireNoR2dbc() {
+        List<String> undeclared = DataSourceBeans.reactive(beans).stream()
+                .filter(name -> !guarding.unguardedDataSources().contains(name))
+                .toList();
+        if (!undeclared.isEmpty()) {
             throw new MandateConfigurationException(
-                    missing, "Do one of these, or set guarded = false on Mandate's annotations.");
+                    "The guards of jobs cover only JDBC, so a replaced leader could commit through R2DBC.",
+                    "Let jobs write through a DataSource, and add " + String.join(",", undeclared) + " to "
+                            + JobSettings.UNGUARDED_DATA_SOURCES + ".");
         }
     }
 
     private boolean checkDataSources() {
-        List<String> names = List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class));
-        Set<String> unguarded = guarding.unguardedDataSources();
-        if (!names.containsAll(unguarded)) {
-            throw new IllegalArgumentException(JobSettings.UNGUARDED_DATA_SOURCES + " names " + unguarded
-                    + ", but the data sources are " + names + ": list only the names of these beans");
-        }
+        Map<String, WatchedDataSource> guarded = DataSourceBeans.guarded(beans, guarding.unguardedDataSources());
         if (ClassUtils.isPresent(
                         "jakarta.transaction.UserTransaction", getClass().getClassLoader())
                 && beans.getBeanNamesForType(JtaTransactionManager.class, true, false).length > 0) {
             throw new IllegalArgumentException("a JTA transaction can commit after its session has ended, so the guard"
                     + " cannot stop it: use local transactions");
         }
-        names.stream()
-                .filter(name -> !unguarded.contains(name) && !ScopedProxyUtils.isScopedTarget(name))
-                .sorted(Comparator.comparing(name -> !isMain(name)))
-                .forEach(this::check);
+        boolean guardsMain = guarded.keySet().stream().anyMatch(name -> DataSourceBeans.isMain(beans, name));
+        boolean hasMain = beans.getBeanProvider(DataSource.class).getIfUnique() != null;
+        beans.getBean(GuardReports.class)
+                .leaveOut(guarding.unguardedDataSources(), guarded.isEmpty() || (hasMain && !guardsMain));
+        if (beans.getBean(JobSettings.class).direct().url() != null && !guardsMain) {
+            throw new IllegalArgumentException(JobSettings.DIRECT_URL
+                    + " stands for the only or primary data source, and the guard has none: remove the property, or make one of "
+                    + guarded.keySet() + " @Primary");
+        }
+        guarded.forEach(this::check);
         return true;
     }
 
-    private void check(String name) {
-        DataSource dataSource = beans.getBean(name, DataSource.class);
-        if (dataSource instanceof ScopedObject scoped) {
-            try {
-                dataSource = (DataSource) scoped.getTargetObject();
-            } catch (ScopeNotActiveException checkedAtFirstUse) {
-                return;
-            }
-        }
-        if (dataSource instanceof TransactionAwareDataSourceProxy aware
-                && aware.getTargetDataSource() instanceof WatchedDataSource target) {
-            dataSource = target;
-        }
-        String orLeaveOut = ". If jobs need no guard on it, name it in " + JobSettings.UNGUARDED_DATA_SOURCES;
+    private static boolean hasState(GuardException unfit, String state) {
+        return unfit.getCause() instanceof SQLException reason && state.equals(reason.getSQLState());
+    }
+
+    private void check(String name, WatchedDataSource ofBean) {
+        boolean isMain = DataSourceBeans.isMain(beans, name);
+        JobSettings.Direct address = beans.getBean(JobSettings.class).direct();
+        WatchedDataSource watched = isMain && address.url() != null
+                ? beans.getBean(DirectAddress.class).replace(ofBean, address)
+                : ofBean;
+        beans.getBean(GuardReports.class).name(watched.unwatched(), name);
         try {
-            WatchedDataSource watched = watched(dataSource, name, orLeaveOut);
             guard = guard.and(watched);
-            if (isMain(name) && Tenants.routingIn(dataSource) == null) {
-                main = watched;
+            if (Tenants.routingIn(watched) == null) {
+plain.put(name, ofBean);
             }
         } catch (GuardException unfit) {
             // Only the guard's statements have failed. Jobs may never use a further data source, so that need not stop
             // the start.
-            if (unfit.getCause() instanceof SQLException reason
-                    && FEATURE_NOT_SUPPORTED.equals(reason.getSQLState())
-                    && !isMain(name)) {
+            if (hasState(unfit, FEATURE_NOT_SUPPORTED) && !isMain) {
                 LOG.warn(
                         "data-source-cannot-be-guarded bean={} consequence=\"a session-guarded job fails when it"
                                 + " uses this data" + " source\" cause=\"{}\"",
                         LogText.word(name),
-                        LogText.escaped(unfit.getMessage() + orLeaveOut));
+                        LogText.escaped(unfit.getMessage() + DataSourceBeans.OR_LEAVE_OUT));
                 return;
             }
-            throw new IllegalArgumentException("data source '" + name + "': " + unfit.getMessage() + orLeaveOut, unfit);
-        }
-    }
-
-    /** Whether the bean is the only data source, or the primary one. */
-    private boolean isMain(String name) {
-        return beans.getBeanProvider(DataSource.class).getIfUnique() == beans.getBean(name);
-    }
-
-    /**
-     * Returns the proxy through which the guard sees a data source's connections. It may have to be unwrapped, because
-     * another post-processor may have wrapped it.
-     */
-    private static WatchedDataSource watched(DataSource dataSource, String name, String orLeaveOut) {
-        try {
-            return dataSource instanceof WatchedDataSource watched
-                    ? watched
-                    : dataSource.unwrap(WatchedDataSource.class);
-        } catch (SQLException | RuntimeException unwatched) {
+            String direct = isMain && watched == ofBean && hasState(unfit, SessionGuard.SHARED_SESSIONS)
+                    ? "set " + JobSettings.DIRECT_URL + " to the database's direct address, because "
+                    : "";
             throw new IllegalArgumentException(
-                    "the guard cannot see the connections of data source '" + name + "': make it a bean of this"
-                            + " context on which no post-processor depends, and let the @Bean method of the job return"
-                            + " the job's class" + orLeaveOut,
-                    unwatched);
+                    "data source '" + name + "': " + direct + unfit.getMessage() + DataSourceBeans.OR_LEAVE_OUT, unfit);
         }
     }
 }

@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -31,7 +33,7 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * A bean post-processor that wraps each data source in a proxy, so that jobs with a guard see the connections that they
- * borrow. It does nothing in an application without a job with a guard or a {@link JobObserver}.
+ * borrow. It does nothing in an application without a guard or a {@link JobObserver}.
  */
 public final class WatchedDataSources implements BeanPostProcessor {
     /**
@@ -44,7 +46,10 @@ public final class WatchedDataSources implements BeanPostProcessor {
     }
 
     private final Supplier<GuardUse> use;
-    private final Runnable beforeBorrowing;
+
+    private final BooleanSupplier hasLocks;
+    private final DirectAddress direct;
+    private final SingletonSupplier<Optional<LockFences>> locks;
     private final SingletonSupplier<Optional<JobObserver>> observer;
 
     private final SessionGuarding guarding;
@@ -54,12 +59,19 @@ public final class WatchedDataSources implements BeanPostProcessor {
     /** The data sources that are being initialised, as they were before another post-processor could wrap them. */
     private final Map<String, DataSource> declared = new ConcurrentHashMap<>();
 
-    /** @param beforeBorrowing runs on each thread that asks for a connection */
     public WatchedDataSources(
-            ListableBeanFactory beans, SessionGuarding guarding, Supplier<GuardUse> use, Runnable beforeBorrowing) {
+            ListableBeanFactory beans,
+            SessionGuarding guarding,
+            Supplier<GuardUse> use,
+            BooleanSupplier hasLocks,
+            DirectAddress direct) {
+        this.direct = direct;
+        this.hasLocks = hasLocks;
+        this.locks = SingletonSupplier.of(() ->
+                Optional.ofNullable(beans.getBeanProvider(LockFences.class).getIfAvailable()));
         this.beans = beans;
         this.use = use;
-        this.beforeBorrowing = beforeBorrowing;
+
         this.guarding = guarding;
         this.reports = SingletonSupplier.of(() -> beans.getBean(GuardReports.class));
         this.observer = SingletonSupplier.of(
@@ -82,6 +94,7 @@ public final class WatchedDataSources implements BeanPostProcessor {
         }
         DataSource own = Objects.requireNonNullElse(original, dataSource);
         boolean isNeeded = observer.obtain().isPresent()
+                || hasLocks.getAsBoolean()
                 || switch (use.get()) {
                     case NONE -> false;
                     // A proxy of another type could fail an application that has no job after all.
@@ -104,6 +117,7 @@ public final class WatchedDataSources implements BeanPostProcessor {
         if (target instanceof WatchedDataSource) {
             return target;
         }
+        locks.obtain().filter(fences -> hasLocks.getAsBoolean()).ifPresent(LockFences::use);
         boolean isLeftOut = guarding.unguardedDataSources().contains(name);
         FixedTarget proxy = new FixedTarget(target);
         proxy.setProxyTargetClass(canBeExtended(target));
@@ -130,7 +144,8 @@ public final class WatchedDataSources implements BeanPostProcessor {
     private @Nullable Object invoke(DataSource target, boolean isLeftOut, ProxyMethodInvocation call) throws Throwable {
         boolean asksForProxy = call.getArguments().length == 1 && call.getArguments()[0] == WatchedDataSource.class;
         return switch (call.getMethod().getName()) {
-            case "getConnection" -> isLeftOut ? Unguarded.call(() -> connect(target, call)) : connect(target, call);
+            case "getConnection" ->
+                isLeftOut ? Unguarded.call(() -> connect(target, call)) : connectUnderLocks(target, call);
             case "unwatched" -> target;
             case "unwrap" -> asksForProxy ? call.getProxy() : call.proceed();
             case "isWrapperFor" -> asksForProxy ? true : call.proceed();
@@ -138,11 +153,22 @@ public final class WatchedDataSources implements BeanPostProcessor {
         };
     }
 
+    private Connection connectUnderLocks(DataSource target, MethodInvocation call) throws Exception {
+        Optional<LockFences> fences = locks.obtain();
+        return fences.isPresent() ? fences.get().connect(target, () -> connect(target, call)) : connect(target, call);
+    }
+
     private Connection connect(DataSource target, MethodInvocation call) throws Exception {
-        beforeBorrowing.run();
-        return FrameworkJobs.connect(target, () -> {
-            Connection real = (Connection) Invocations.proceed(call).orElseThrow();
-            return observer.obtain().map(test -> test.opened(real)).orElse(real);
-        });
+
+        UnaryOperator<Connection> opened =
+                real -> observer.obtain().map(test -> test.opened(real)).orElse(real);
+        Optional<Connection> ofJob =
+                call.getArguments().length == 0 ? direct.connect(target, opened) : Optional.empty();
+        return ofJob.isPresent()
+                ? ofJob.get()
+                : FrameworkJobs.connect(
+                        target,
+                        () -> opened.apply(
+                                (Connection) Invocations.proceed(call).orElseThrow()));
     }
 }

@@ -30,6 +30,35 @@ public final class EarlierEntities {
 
     private final IdentityHashMap<Object, SessionRefresh> sessions = new IdentityHashMap<>();
 
+    private final boolean failsOnlyInUse;
+
+    private EarlierEntities(boolean failsOnlyInUse) {
+        this.failsOnlyInUse = failsOnlyInUse;
+    }
+
+    /** For a fence that the application has asked for: each entity that cannot be refreshed fails the transaction. */
+    public static EarlierEntities failingAtOnce() {
+        return new EarlierEntities(false);
+    }
+
+    /**
+     * For the fence of a lock: such an entity fails the transaction only if that looks it up by its id, or changes it.
+     */
+    public static EarlierEntities failingOnlyInUse() {
+        return new EarlierEntities(true);
+    }
+
+    /** Whether an entity could not be refreshed. */
+    public boolean areOutdated() {
+        return sessions.values().stream().anyMatch(session -> session.hasOutdated());
+    }
+
+    /** Whether Hibernate has entities of this data source in a persistence context of this thread. */
+    public static boolean existOn(DataSource dataSource) {
+        return arePossible()
+                && sessionsOn(dataSource).stream().anyMatch(session -> SessionRefresh.hasEntities(session));
+    }
+
     private static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, EarlierEntities.class.getClassLoader());
     }
@@ -80,7 +109,8 @@ public final class EarlierEntities {
     public void refresh(DataSource dataSource, Connection fenced) throws SQLException {
         for (Object session : JPA ? sessionsOn(dataSource) : List.of()) {
             if (HIBERNATE && SessionRefresh.knows(session)) {
-                sessions.computeIfAbsent(session, SessionRefresh::new).run(fenced);
+                sessions.computeIfAbsent(session, first -> new SessionRefresh(first, failsOnlyInUse))
+                        .run(fenced);
             } else {
                 StaleEntities.WARNING.log("provider=" + session.getClass().getName());
             }

@@ -3,7 +3,9 @@ package io.mandate.spring.boot.internal.jpa;
 import io.mandate.election.guard.jdbc.ReadTime;
 import java.lang.ref.WeakReference;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.WeakHashMap;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -39,6 +41,9 @@ final class SessionAge implements SessionEventListener {
      */
     private boolean hasRead;
 
+    /** The entities whose references a refresh has changed. A collection that has missed that stays outdated. */
+    private final transient Set<Object> moved = Collections.newSetFromMap(new IdentityHashMap<>());
+
     private SessionAge(SessionImplementor session) {
         this.session = new WeakReference<>(session);
     }
@@ -59,6 +64,11 @@ final class SessionAge implements SessionEventListener {
             return age.ofTransaction;
         }
         return age == null || age.ofSession == null ? ReadTime.unknown() : age.ofSession;
+    }
+
+    static Set<Object> movedIn(Object session) {
+        SessionAge age = OPEN.get(session);
+        return age == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : age.moved;
     }
 
     @Override
@@ -96,6 +106,7 @@ final class SessionAge implements SessionEventListener {
     public void end() {
         if (session != null) {
             OPEN.remove(session.get());
+            moved.clear();
         }
     }
 

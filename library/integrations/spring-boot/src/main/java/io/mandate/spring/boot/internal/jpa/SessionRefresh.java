@@ -21,6 +21,7 @@ import org.hibernate.Session;
 import org.hibernate.SessionBuilder;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.exception.SQLGrammarException;
+import org.springframework.dao.ConcurrencyFailureException;
 
 /**
  * Reloads the entities of a Hibernate session after a guard has fenced its transaction, so that they include the
@@ -47,7 +48,10 @@ final class SessionRefresh {
     private static final Map<Object, Boolean> HAS_TABLE = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final SessionImplementor session;
-    private final DeletedRows deleted = new DeletedRows();
+    private final OutdatedEntities outdated = new OutdatedEntities();
+
+    /** Whether an entity that differs from its row fails the transaction only if that uses it. */
+    private final boolean failsOnlyInUse;
 
     /** The entities that no other transaction can change until this one ends. */
     private final Set<Object> settled = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -55,7 +59,8 @@ final class SessionRefresh {
     private boolean hasRun;
     private long entitiesRead;
 
-    SessionRefresh(Object session) {
+    SessionRefresh(Object session, boolean failsOnlyInUse) {
+        this.failsOnlyInUse = failsOnlyInUse;
         this.session = (SessionImplementor) session;
     }
 
@@ -161,21 +166,42 @@ final class SessionRefresh {
                 .forEach((type, ids) -> copies.byMultipleIds(type)
                         .withBatchSize(Math.min(ids.size(), IDS_PER_QUERY))
                         .multiLoad(ids));
-        Set<Object> moved = Collections.newSetFromMap(new IdentityHashMap<>());
-        List<LoadedCollection> collections = new ArrayList<>();
+        Set<Object> moved = SessionAge.movedIn(session);
+        List<Runnable> checksOfCollections = new ArrayList<>();
         for (LoadedEntity each : entities) {
             Object[] stored = each.storedStateIn(copies);
-            deleted.note(each, stored == null);
-            if (stored == null || each.update(stored)) {
+            outdated.note(each, stored == null);
+            if (stored == null) {
                 moved.add(each.entity());
-            }
-            if (stored != null) {
-                collections.addAll(each.collections(stored));
+            } else {
+                attempt(each, () -> {
+                    if (each.update(stored)) {
+                        moved.add(each.entity());
+                    }
+                });
+                each.collections(stored)
+                        .forEach(collection ->
+                                checksOfCollections.add(() -> attempt(each, () -> collection.requireCurrent(moved))));
             }
             if (each.isLockedWhole()) {
                 settled.add(each.entity());
             }
         }
-        collections.forEach(collection -> collection.requireCurrent(moved));
+        checksOfCollections.forEach(Runnable::run);
+    }
+
+    private void attempt(LoadedEntity entity, Runnable refresh) {
+        try {
+            refresh.run();
+        } catch (ConcurrencyFailureException differs) {
+            if (!failsOnlyInUse) {
+                throw differs;
+            }
+            outdated.note(entity, true);
+        }
+    }
+
+    boolean hasOutdated() {
+        return outdated.exist();
     }
 }

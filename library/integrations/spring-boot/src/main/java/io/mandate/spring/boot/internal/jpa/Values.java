@@ -34,7 +34,7 @@ record Values(SessionImplementor session) {
     static ConcurrencyFailureException conflict(String what, @Nullable Object id) {
         return new ConcurrencyFailureException(what + " of id " + id + " was loaded before the fence, and differs from"
                 + " the database now: run the transaction again, or load it after the fence. If the fence does not"
-                + " protect it, use keepingEntities() of the guard");
+                + " protect it, use keepingEntities() of the guard, or @WithLock(guarded = false)");
     }
 
     /**

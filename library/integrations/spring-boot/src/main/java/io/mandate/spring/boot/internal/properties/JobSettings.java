@@ -28,6 +28,8 @@ import org.springframework.core.env.Environment;
  *     annotations have an attribute for that.
  * @param unguardedDataSources Names of the DataSource beans that the session guard leaves out, so that a replaced
  *     leader can commit through them.
+ * @param direct An address of the main data source's database without a pooler in transaction mode. Session-guarded
+ *     work gets its connections from there.
  * @param transactionsMax How many runs of exactly-once jobs may have connections of one pool at once. By default this
  *     is the largest number below half of the pool, but at least 1, and more while none of them makes progress.
  * @param partitionsAtOnce The most runs of one job's partitions that work at once on this instance. Further runs wait
@@ -44,12 +46,33 @@ public record JobSettings(
         @Nullable Duration timeLimit,
         @DefaultValue("true") boolean guarded,
         @DefaultValue Set<String> unguardedDataSources,
+        @DefaultValue Direct direct,
         @Nullable Integer transactionsMax,
         @DefaultValue("4") int partitionsAtOnce,
         @DefaultValue("7d") Duration failureMessagesKept) {
     public static final String PREFIX = "mandate.jobs";
     public static final String GUARDED = PREFIX + ".guarded";
     public static final String UNGUARDED_DATA_SOURCES = PREFIX + ".unguarded-data-sources";
+
+    public static final String DIRECT_URL = PREFIX + ".direct.url";
+
+    /**
+     * The properties {@code mandate.jobs.direct.*}.
+     *
+     * @param url JDBC URL that leads to the main data source's database without a pooler in transaction mode.
+     *     Session-guarded work gets its connections from there.
+     * @param username Login at that address. Defaults to that of the data source.
+     * @param password Password of that login. Defaults to that of the data source.
+     */
+    public record Direct(
+            @Nullable String url,
+            @Nullable String username,
+            @Nullable String password) {
+        @Override
+        public String toString() {
+            return "Direct";
+        }
+    }
 
     /** The two properties that bean post-processors need before any bean of properties exists. */
     public record SessionGuarding(boolean guarded, Set<String> unguardedDataSources) {

@@ -24,6 +24,7 @@ import io.mandate.spring.boot.internal.jobs.JobDefaults;
 import io.mandate.spring.boot.internal.jobs.JobGuard;
 import io.mandate.spring.boot.internal.jobs.PartitionedJobs;
 import io.mandate.spring.boot.internal.scheduling.JobProcessor;
+import io.mandate.spring.boot.internal.shedlock.GuardedSchedulerLocks;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -98,6 +99,8 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         }
         partitionedJobs.forEach((bean, job) -> PartitionedJobs.requireNoLeaderBean(
                 beans, bean, job, startedByLeader, List.of(beans.getBeanNamesForType(ApplicationCandidates.class))));
+        beans.getBeanProvider(GuardedSchedulerLocks.class)
+                .ifAvailable(locked -> locked.beans().forEach(name -> UnguardedWays.refuse(beans, name)));
         defaults.checkGuard();
         candidates.all().forEach(this::complete);
         beans.getBeanProvider(LeaseStore.class).ifUnique(candidates::compareJobsWith);
@@ -157,7 +160,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                         LeaderOnly.class, method, "nothing would stop the bean", "Annotate the class.");
             }
             if (annotation.guarded()) {
-                requireGuard(name, method);
+                requireGuard(name, method, GuardedMethods.isJob(method, type));
             }
             if (GuardedMethods.isJob(method, type)) {
                 addScheduled(name, type, method, annotation);
@@ -204,7 +207,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         return listens && LeaderOnlyMethods.listensFor(LeadershipGainedEvent.class, method) ? method : null;
     }
 
-    private void requireGuard(String name, Method method) {
+    private void requireGuard(String name, Method method, boolean isJob) {
         try {
             if (defaults.sessions().isEmpty()) {
                 return;
@@ -215,7 +218,9 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                     "Correct that, or set @LeaderOnly(guarded = false) on " + ClassUtils.getQualifiedMethodName(method)
                             + ".");
         }
-        Escapes.warnOfOtherWays(beans, name);
+        if (isJob) {
+            UnguardedWays.refuse(beans, name);
+        }
         if (Calls.isReactive(method.getReturnType())) {
             Escapes.warnOfOtherThreads(method);
         }
@@ -271,8 +276,8 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 .define(name, singleton(name), method, annotation)
                 .ifPresent(job -> {
                     candidate.jobs().add(job, defaults);
-                    if (job.guard() instanceof JobGuard.Session) {
-                        Escapes.warnOfOtherWays(beans, name);
+                    if (!(job.guard() instanceof JobGuard.None)) {
+                        UnguardedWays.refuse(beans, name);
                     }
                     if (annotation.partitions() > 1) {
                         partitionedJobs.put(name, method);

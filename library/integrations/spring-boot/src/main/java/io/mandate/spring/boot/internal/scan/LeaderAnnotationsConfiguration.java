@@ -14,12 +14,15 @@ import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.internal.candidates.TasksAtShutdown;
 import io.mandate.spring.boot.internal.checks.JobObserver;
+import io.mandate.spring.boot.internal.jdbc.EntitiesUnderLock;
 import io.mandate.spring.boot.internal.jdbc.GuardReports;
+import io.mandate.spring.boot.internal.jdbc.LockFences;
 import io.mandate.spring.boot.internal.jobs.JobDefaults;
 import io.mandate.spring.boot.internal.properties.JobSettings;
 import io.mandate.spring.boot.internal.properties.MethodProperties;
 import io.mandate.spring.boot.internal.scheduling.JobProcessor;
 import io.mandate.spring.boot.internal.scheduling.ScheduledJobs;
+import java.util.Optional;
 import java.util.function.Function;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.ObjectProvider;
@@ -67,6 +70,10 @@ public class LeaderAnnotationsConfiguration {
         return new WithLockAdvisor(
                 elections,
                 beans.getBeanProvider(JobObserver.class),
+                () -> Calls.JDBC
+                        ? Optional.ofNullable(
+                                beans.getBeanProvider(LockFences.class).getIfAvailable())
+                        : Optional.empty(),
                 name -> beans.getBeanProvider(ApplicationCandidates.class)
                         .ifAvailable(candidates -> candidates.addLock(name)),
                 new AnnotationTexts(beans),
@@ -77,7 +84,11 @@ public class LeaderAnnotationsConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     @ConditionalOnClass(name = Calls.TRANSACTION_MANAGER)
     static BeanPostProcessor mandateThreadTransactions() {
-        return new ManagerListeners();
+        return new ManagerListeners(() -> {
+            if (Calls.JDBC) {
+                EntitiesUnderLock.transactionHasBegun();
+            }
+        });
     }
 
     @Bean

@@ -5,8 +5,8 @@ import io.mandate.election.internal.shared.CallerWarning;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.annotations.GuardUse;
 import io.mandate.spring.boot.internal.calls.GuardStep;
-import io.mandate.spring.boot.internal.jdbc.Escapes;
 import io.mandate.spring.boot.internal.jdbc.GuardReports;
 import io.mandate.spring.boot.internal.jdbc.GuardReports.Form;
 import io.mandate.spring.boot.internal.jdbc.SessionGuards;
@@ -36,7 +36,6 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -54,12 +53,6 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
     private static final String SHEDLOCKS_PROVIDERS = "net.javacrumbs.shedlock.provider.";
 
     private static final CallerWarning OTHER_PROVIDER = otherProvider();
-
-    private static final CallerWarning IN_TRANSACTION = new CallerWarning(
-            GuardedSchedulerLocks.class,
-            "scheduler-lock-in-transaction",
-            "the caller's transaction has its connection from before the lock, so a replaced holder can commit it",
-            "call the method outside a transaction");
 
     private final ConfigurableListableBeanFactory beans;
     private final boolean isOn;
@@ -85,12 +78,8 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
             Optional<Term> term = ProviderLocks.termOfLock();
             String method = ClassUtils.getQualifiedMethodName(call.getMethod());
-            if (!SessionGuard.isActive()) {
-                if (term.isEmpty()) {
-                    OTHER_PROVIDER.log("method=" + method);
-                } else if (TransactionSynchronizationManager.isActualTransactionActive()) {
-                    IN_TRANSACTION.log("method=" + method);
-                }
+            if (!SessionGuard.isActive() && term.isEmpty()) {
+                OTHER_PROVIDER.log("method=" + method);
             }
             GuardReports.Report report = beans.getBean(GuardReports.class)
                     .ofSchedulerLock(method, term.isEmpty() ? Form.NONE : Form.SESSION);
@@ -150,6 +139,11 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
         return bean;
     }
 
+    /** Returns the names of the beans that have a guarded method. */
+    public Set<String> beans() {
+        return lockedBeans;
+    }
+
     private static boolean isGuard(Advisor advisor) {
         return advisor instanceof DefaultPointcutAdvisor && advisor.getAdvice() instanceof Guarding;
     }
@@ -171,10 +165,9 @@ public final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInit
     @Override
     public void afterSingletonsInstantiated() {
         try {
-            if (!lockedBeans.isEmpty()) {
+            if (!lockedBeans.isEmpty() || (isOn && GuardUse.hasShedLock(beans))) {
                 beans.getBean(SessionGuards.class).check();
                 beans.getBean(SessionGuards.class).checkAfterStartup();
-                lockedBeans.forEach(name -> Escapes.warnOfOtherWays(beans, name));
             }
             if (isOn) {
                 warnOfOtherProviders();

@@ -13,11 +13,11 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Tracks the loaded JPA entities whose rows turned out to be deleted (or soft-deleted) when a guard fenced the
- * transaction. Finding such an entity by its id, or changing it, fails with a concurrency exception. The entities are
- * not simply detached, because a later update or delete would then be ignored silently.
+ * Tracks the loaded JPA entities that a fence could not bring up to date, as when their rows are deleted. Finding such
+ * an entity by its id, or changing it, fails with a concurrency exception. The entities are not simply detached,
+ * because a later update or delete would then be ignored silently.
  */
-final class DeletedRows implements TransactionSynchronization {
+final class OutdatedEntities implements TransactionSynchronization {
     /**
      * The listener registries that already have this class's listener. Hibernate has one registry for a whole session
      * factory, so the listener is added only once to each.
@@ -26,13 +26,17 @@ final class DeletedRows implements TransactionSynchronization {
 
     private final IdentityHashMap<Object, LoadedEntity> entities = new IdentityHashMap<>();
 
-    void note(LoadedEntity loaded, boolean isGone) {
-        if (!isGone) {
+    void note(LoadedEntity loaded, boolean isOutdated) {
+        if (!isOutdated) {
             entities.remove(loaded.entity());
         } else if (!loaded.isWritten() && entities.put(loaded.entity(), loaded) == null) {
             listenTo(loaded.session().getFactory().getEventEngine().getListenerRegistry());
             TransactionSynchronizationManager.registerSynchronization(this);
         }
+    }
+
+    boolean exist() {
+        return !entities.isEmpty();
     }
 
     @Override
@@ -46,7 +50,7 @@ final class DeletedRows implements TransactionSynchronization {
 
     private static synchronized void listenTo(EventListenerRegistry factory) {
         if (LISTENED.add(factory)) {
-            factory.getEventListenerGroup(EventType.LOAD).appendListener(DeletedRows::loaded);
+            factory.getEventListenerGroup(EventType.LOAD).appendListener(OutdatedEntities::loaded);
         }
     }
 
@@ -57,8 +61,8 @@ final class DeletedRows implements TransactionSynchronization {
             return;
         }
         for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
-            if (each instanceof DeletedRows deleted
-                    && deleted.entities.containsKey(Hibernate.unproxy(event.getResult()))) {
+            if (each instanceof OutdatedEntities outdated
+                    && outdated.entities.containsKey(Hibernate.unproxy(event.getResult()))) {
                 throw Values.conflict(event.getEntityClassName(), event.getEntityId());
             }
         }

@@ -1,0 +1,2 @@
+/** Tests of the fences of locks on real databases. */
+package example.locks;
