@@ -54,17 +54,13 @@ class FirstStartTest {
         }
     }
 
-    /** Only the user knows whether a failover of MySQL can lose commits. */
     @Test
     @Tag("long")
-    void mySqlAsksEachInstanceForOnePropertyUntilItIsSet() throws Exception {
+    void mySqlWithoutReplicasHasNoWarning() throws Exception {
         String url = Database.MYSQL.create();
         createSchema(url, "CREATE TABLE invoice_ids AS SELECT 1 AS next_val");
-        String remedy = "mandate.store.jdbc.replication=synchronous";
 
-        assertThat(warnings(url, "--" + remedy))
-                .hasSize(2)
-                .allSatisfy(line -> assertThat(line).contains("replication-undeclared", remedy));
+        assertThat(warnings(url)).isEmpty();
     }
 
     /** Creates only the application's own tables. The instances race to create those of Mandate. */

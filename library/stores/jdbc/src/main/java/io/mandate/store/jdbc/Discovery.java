@@ -168,8 +168,7 @@ final class Discovery {
     }
 
     /**
-     * Rejects declared asynchronous replication on a database without timelines. It also warns once of undeclared
-     * replication, if the dialect needs a declaration.
+     * Rejects declared asynchronous replication on a database without timelines. It also warns once of undeclared replication, if the dialect needs a declaration and its server cannot be asked.
      */
     void requireNoLoss(Dialect dialect, String product) {
         if (options.replication() == Replication.ASYNCHRONOUS) {
@@ -178,11 +177,12 @@ final class Discovery {
         }
         if (options.replication() == Replication.UNDECLARED
                 && dialect.needsDeclaredReplication()
+&& dialect != Dialect.MYSQL
                 && warned.add(product)) {
             LOG.warn(
                     "replication-undeclared table={} database=\"{}\" remedy=\"with one server, or if no failover"
                             + " loses commits, declare Replication.SYNCHRONOUS (Spring Boot:"
-                            + " mandate.store.jdbc.replication=synchronous); otherwise fencing tokens may repeat\"",
+                            + " " + Replication.DECLARATION + "); otherwise fencing tokens may repeat\"",
                     LogText.word(table()),
                     LogText.escaped(product));
         }

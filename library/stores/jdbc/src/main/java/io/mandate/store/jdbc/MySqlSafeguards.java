@@ -1,5 +1,6 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -111,19 +112,39 @@ final class MySqlSafeguards implements Safeguards {
                     "of the engine " + engine,
                     "ALTER TABLE " + Dialect.MYSQL.inSql(discovery.table()) + " ENGINE=InnoDB");
         }
-        // Only warn of asynchronous replicas, because they may just serve reports while a failover uses a copy of the
-        // disk.
-        if (!server.isReplicated()
-                && server.isOn("log_bin")
-                && MySqlVariables.shown(connection, "SHOW GLOBAL STATUS LIKE 'Slaves_connected'")
-                        .isOn("slaves_connected")) {
-            discovery.mayLoseCommits(
-                    "the server has replicas, and rpl_semi_sync_master_enabled is off",
-                    "turn it on, or never promote those replicas");
-        }
-    }
+        // Only the first server counts, so that neither a new replica nor a failover stops the elections.
+if (last == null && !discovery.isDeclaredSynchronous() && !server.isReplicated() && server.isOn("log_bin")) {
+requireNoReplica(connection);
+}
+}
 
-    private void requireDurable(MySqlVariables server) throws UnsuitableServerException {
+private static void requireNoReplica(Connection connection) throws SQLException {
+MySqlVariables ofMariaDb = MySqlVariables.shown(connection, "SHOW GLOBAL STATUS LIKE 'Slaves_connected'");
+if (ofMariaDb.isOn("slaves_connected")) {
+throw undeclared("has asynchronous replicas");
+} else if (!ofMariaDb.values().isEmpty()) {
+return;
+}
+try {
+// This query fails without the privilege PROCESS, whereas the list of processes would only lack the replicas.
+var _ = Queries.text(connection, "SELECT COUNT(*) FROM information_schema.innodb_trx");
+String replicas = "SELECT COUNT(*) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
+if (!Queries.text(connection, replicas).equals("0")) {
+throw undeclared("sends its log to asynchronous replicas");
+}
+} catch (SQLException failure) {
+if (!SqlFailures.isOfDefinition(failure)) {
+throw failure;
+}
+throw undeclared("does not show this user whether it has replicas");
+}
+}
+
+    private static StoreException undeclared(String finding) {
+return new StoreException("the server " + finding + ", and after a failover that loses commits, two leaders could get one fencing token. If there is one server, or no replica is ever promoted without all commits, set " + Replication.DECLARATION + " or Replication.SYNCHRONOUS. Otherwise use another store");
+}
+
+private void requireDurable(MySqlVariables server) throws UnsuitableServerException {
         if (server.isReplicated() && server.isOn("log_bin") && !server.isOn("sql_log_bin")) {
             throw new UnsuitableServerException(
                     "sql_log_bin is off in the session, so no replica gets its writes: leave it on");

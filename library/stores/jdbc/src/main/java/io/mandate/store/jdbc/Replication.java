@@ -8,7 +8,7 @@ package io.mandate.store.jdbc;
  * @apiNote For applications.
  */
 public enum Replication {
-    /** The replication mode is unknown. The store logs a warning if the database does not number its failovers. */
+    /** The replication mode is unknown. MySQL and MariaDB are refused if they may have asynchronous replicas. On other databases that do not number their failovers, the store logs a warning. */
     UNDECLARED,
 
     /**
@@ -18,5 +18,8 @@ public enum Replication {
     SYNCHRONOUS,
 
     /** A failover can lose commits. All requests fail if the database does not number its failovers. */
-    ASYNCHRONOUS
+    ASYNCHRONOUS;
+
+/** The line with which an application on Spring Boot declares {@link #SYNCHRONOUS}. Each demand for that has it. */
+public static final String DECLARATION = "mandate.store.jdbc.replication=synchronous";
 }

@@ -43,19 +43,19 @@ class DiscoveryTest {
 
     @Test
     void aDatabaseThatMayLoseCommitsUnnoticedNeedsADeclaration() throws SQLException {
-        discover("MySQL", Replication.UNDECLARED);
+        discover("Oracle", Replication.UNDECLARED);
 
         assertThat(logged.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .singleElement()
                 .asString()
-                .startsWith("replication-undeclared table=mandate database=\"MySQL\" remedy=\"")
+                .startsWith("replication-undeclared table=mandate database=\"Oracle\" remedy=\"")
                 .contains("Replication.SYNCHRONOUS");
     }
 
     @Test
     void aDeclarationAndADatabaseWithoutReplicasSilenceTheWarning() throws SQLException {
-        discover("MySQL", Replication.SYNCHRONOUS);
+        discover("Oracle", Replication.SYNCHRONOUS);
         discover("H2", Replication.UNDECLARED);
 
         assertThat(logged.list).isEmpty();
