@@ -32,7 +32,7 @@ class ForeignInternalsTest {
             "jobs/JobMethod",
             "annotations/GuardUse",
             "scan/BeanProxies",
-            "jdbc/Escapes",
+            "scan/UnguardedWays",
             "pools/Pools",
             "internal/Proxies",
             "jdbc/PostgresDriver",
