@@ -3,9 +3,17 @@ package example.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.mandate.election.DistributedLock;
+import io.mandate.election.Election;
+import io.mandate.election.LockHandle;
+import io.mandate.election.internal.run.RunContext;
 import io.mandate.spring.boot.CurrentTerm;
+import io.mandate.testkit.InMemoryStore;
+import io.mandate.testkit.SimulatedStore;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +70,24 @@ class PiecesSideBySideTest {
                     1,
                     2,
                     3);
+        }
+    }
+
+    @Test
+    void piecesUnderALockRunOneByOne() throws InterruptedException {
+        try (Shop shop = new Shop(Database.H2);
+                InMemoryStore store = SimulatedStore.inMemory();
+                DistributedLock lock = Election.on(store).name("stock").lock();
+                LockHandle held = lock.tryAcquire().orElseThrow()) {
+            Set<Thread> threads = ConcurrentHashMap.newKeySet();
+            Throwable failure = shop.run("jdbc-pieces", pieces -> {
+                try (var _ = RunContext.current().in(held.term()).enter()) {
+                    pieces.forEach(CUSTOMERS, String::valueOf, 4, _ -> threads.add(Thread.currentThread()));
+                }
+            });
+
+            assertThat(failure).isNull();
+            assertThat(threads).hasSize(1);
         }
     }
 

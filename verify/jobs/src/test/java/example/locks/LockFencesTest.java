@@ -14,8 +14,11 @@ import io.mandate.spring.boot.CurrentTerm;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +36,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** What commits under {@code @WithLock}, with two instances on one database. */
 @Tag("servers")
@@ -107,6 +112,37 @@ class LockFencesTest {
 
         assertThat(catchThrowable(call::run)).isNotNull();
         assertThat(first.balance(id)).isEqualTo(10);
+    }
+
+    @Test
+    void aHolderThatIsFrozenInAnInnerTransactionBlocksNoRow() {
+        assumeTrue(database != Database.H2, "H2 ends no session");
+        Runnable frozen = () -> {
+            first.store(id, 100);
+            whileReplaced(() -> {});
+        };
+
+        assertThat(catchThrowable(() -> first.locks.inTransaction(id, () -> {
+                    first.balance(other);
+                    first.locks.apart(frozen);
+                })))
+                .isNotNull();
+        assertThat(first.balance(id)).isEqualTo(10);
+    }
+
+    @Test
+    void aConnectionThatHasOnlyReadUnderALockOutlivesIt() throws SQLException {
+        try (Connection kept =
+                Objects.requireNonNull(first.jdbc.getDataSource()).getConnection()) {
+            kept.setAutoCommit(false);
+            JdbcTemplate ofRequest = new JdbcTemplate(new SingleConnectionDataSource(kept, true));
+            first.locks.alone(id, () -> ofRequest.execute("SELECT 1"));
+            bySecond(() -> second.add(id, 10));
+
+            ofRequest.update("UPDATE account SET balance = 1 WHERE id = ?", other);
+            kept.commit();
+        }
+        assertThat(first.balance(other)).isEqualTo(1);
     }
 
     @Test

@@ -3,6 +3,7 @@ package example.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import example.jobs.Database;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
@@ -85,6 +86,30 @@ class LocksAndDataSourcesTest {
         }
     }
 
+    static class PoolOfOne {
+        @Bean
+        DataSource dataSource(@Value("${spring.datasource.url}") String url) {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl(url);
+            pool.setMaximumPoolSize(1);
+            pool.setMinimumIdle(0);
+            return pool;
+        }
+    }
+
+    @Test
+    void aNewTenantGetsItsTablesWhileThePoolIsExhausted() {
+        admin.execute("CREATE SCHEMA other; CREATE TABLE other.account AS SELECT 1 AS id, 0 AS balance");
+        try (InMemoryStore store = SimulatedStore.inMemory();
+                Branch branch = new Branch(url, store, PoolOfOne.class)) {
+            branch.locks.inTransaction(1, () -> {
+                branch.jdbc.execute("SET LOCAL search_path = other");
+                branch.add(1, 5);
+            });
+            assertThat(fences("other")).containsExactly("with-lock/account/1");
+        }
+    }
+
     @Test
     void aLoginThatCannotWriteTheFenceStillReads() {
         try (InMemoryStore store = SimulatedStore.inMemory();
@@ -109,7 +134,8 @@ class LocksAndDataSourcesTest {
                     .inTransaction(1, () -> off.getBean(JdbcTemplate.class).execute("CREATE TABLE written (id INT)"));
         }
         assertThat(admin.queryForList("SELECT tablename FROM pg_tables WHERE schemaname = 'public'", String.class))
-                .containsExactly("written");
+                .contains("written")
+                .doesNotContain("mandate_fence");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.mandate.election.internal.jdbc.locks.LockedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
@@ -24,15 +25,17 @@ public final class LockGuard {
      * Creates a guard.
      *
      * @param settings gives the settings for a data source, without a resource
+     * @param hasTransaction whether the framework has begun a transaction on the calling thread
      * @param proxyType the framework's interface for the proxies of connections, whose only own method returns the
      *     connection behind the proxy
      */
     public LockGuard(
             Function<DataSource, JdbcGuardBuilder> settings,
             boolean createsTables,
+            BooleanSupplier hasTransaction,
             Class<? extends Connection> proxyType) {
         this.locks = new GuardedLocks(
-                source -> settings.apply(source).resource("locks").options(), createsTables);
+                source -> settings.apply(source).resource("locks").options(), createsTables, hasTransaction);
         this.proxyType = proxyType;
     }
 

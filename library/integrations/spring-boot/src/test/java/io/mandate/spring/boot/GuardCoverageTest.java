@@ -22,9 +22,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -45,6 +48,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -52,6 +56,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
 
 /** The session guard is never off in silence (invariant J7): the log and the actuator tell what it covers. */
 @Tag("integration")
@@ -102,6 +108,39 @@ class GuardCoverageTest {
         assertThat(SessionGuard.isActive()).isFalse();
         assertThat(jdbc.queryForList("SELECT name FROM invoice", String.class))
                 .isEqualTo(commitsLate ? List.of("late", "afterwards") : List.of("afterwards"));
+    }
+
+    @Test
+    void aLockThatARequestKeepsLeavesItsThreadWithIt() {
+        LockProvider provider =
+                instances.start("", Database.class, LocksInCode.class).getBean(LockProvider.class);
+        List<Runnable> atEnd = new ArrayList<>();
+        RequestContextHolder.setRequestAttributes(
+                Proxies.of(RequestAttributes.class, (_, arguments) -> atEnd.add((Runnable) arguments[1])));
+        SimpleLock kept = provider.lock(forAnHour("edit")).orElseThrow();
+        RequestContextHolder.resetRequestAttributes();
+        assertThat(SessionGuard.isActive()).isTrue();
+
+        atEnd.forEach(Runnable::run);
+
+        assertThat(SessionGuard.isActive()).isFalse();
+        kept.unlock();
+    }
+
+    @Test
+    void aCompletionServiceWorksOnAFollowedPool() throws Exception {
+        try (ExecutorService pool = java.util.concurrent.Executors.newFixedThreadPool(1)) {
+            WithExecutor.creation = ForkJoinPool::commonPool;
+            ConfigurableApplicationContext app =
+                    instances.start("", Database.class, ThreadPoolTaskExecutor.class, WithExecutor.class);
+            Object bean = app.getBeanFactory().initializeBean(pool, "workers");
+
+            assertThat(bean).isNotSameAs(pool);
+            assertThat(new ExecutorCompletionService<Integer>((Executor) bean)
+                            .submit(() -> 1)
+                            .get())
+                    .isEqualTo(1);
+        }
     }
 
     @Test

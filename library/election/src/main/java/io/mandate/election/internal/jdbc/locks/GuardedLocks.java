@@ -1,10 +1,12 @@
 package io.mandate.election.internal.jdbc.locks;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.Proxies;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.GuardSchema;
 import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
 import io.mandate.election.internal.jdbc.fence.tables.TableCreation;
+import io.mandate.election.internal.jdbc.pools.SpareConnections;
 import io.mandate.election.internal.jdbc.sessions.FenceTables;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.MySqlSession;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
@@ -39,8 +42,11 @@ public final class GuardedLocks {
 
     private final Function<DataSource, JdbcGuardOptions> settings;
     private final boolean createsTables;
+    private final BooleanSupplier hasTransaction;
 
-    public GuardedLocks(Function<DataSource, JdbcGuardOptions> settings, boolean createsTables) {
+    public GuardedLocks(
+            Function<DataSource, JdbcGuardOptions> settings, boolean createsTables, BooleanSupplier hasTransaction) {
+        this.hasTransaction = hasTransaction;
         this.settings = settings;
         this.createsTables = createsTables;
     }
@@ -51,6 +57,11 @@ public final class GuardedLocks {
 
     JdbcGuardOptions settingsOf(DataSource source) {
         return settings.apply(source);
+    }
+
+    /** Whether the framework has begun a transaction on this thread, and so keeps its locks until that ends. */
+    boolean isManaged() {
+        return hasTransaction.getAsBoolean();
     }
 
     List<Term> ofThread() {
@@ -103,7 +114,10 @@ public final class GuardedLocks {
         }
     }
 
-    /** Tries to create the tables in a connection's schema, through a second connection. Returns whether it has. */
+    /**
+     * Tries to create the tables in a connection's schema, and returns whether it has. It logs in beside the pool, all
+     * of whose connections may wait for these tables.
+     */
     boolean createTables(Connection connection, DataSource source) throws SQLException {
         if (!createsTables) {
             return false;
@@ -115,8 +129,8 @@ public final class GuardedLocks {
         }
         SqlName named = settingsOf(source).schema();
         SqlName schema = named != null || home == null ? named : new SqlName(home, true);
-        try {
-            new TableCreation(source, new GuardSchema(schema)).run();
+        try (Connection spare = SpareConnections.beside(source, () -> SpareConnections.roleOf(connection))) {
+            new TableCreation(spare == null ? source : lending(spare, source), new GuardSchema(schema)).run();
             return true;
         } catch (SQLException failure) {
             if (!FenceTables.areOutOfReach(connection, failure)) {
@@ -125,5 +139,17 @@ public final class GuardedLocks {
             hopeless.put(place, true);
             return false;
         }
+    }
+
+    /** Returns a data source that lends one connection again and again. */
+    private static DataSource lending(Connection only, DataSource like) {
+        Connection kept = Proxies.of(
+                Connection.class,
+                (method, arguments) ->
+                        method.getName().equals("close") ? null : Proxies.forward(only, method, arguments));
+        return Proxies.of(
+                DataSource.class,
+                (method, arguments) ->
+                        method.getName().equals("getConnection") ? kept : Proxies.forward(like, method, arguments));
     }
 }

@@ -46,4 +46,10 @@ final class LockTerms {
                 SqlFailures.SERIALIZATION_FAILURE,
                 conflict);
     }
+
+    static SQLException outlasted(Term term) {
+        return new SQLException(
+                "this transaction has written under the lock " + term.election()
+                        + " and has stayed open after it, so the next holder may have ended it: commit within the locked method, or let Spring manage the transaction");
+    }
 }

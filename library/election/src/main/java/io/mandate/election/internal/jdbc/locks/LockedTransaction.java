@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The fences of the locks under which one transaction has worked. Confined to the transaction's thread.
  *
  * <p>Nobody knows at the first statement whether a transaction will write, so it passes the fences unless it is
- * declared read-only or cannot. In these cases it passes them before its first write.
+ * declared read-only, cannot, or is not the framework's and so may stay open long after the lock. In these cases it
+ * passes them before its first write.
  */
 final class LockedTransaction {
     private record Passed(Term term, GuardedLocks.Lane lane, LockFence fence) {}
@@ -77,7 +78,7 @@ final class LockedTransaction {
             return;
         }
         boolean writes = !SqlText.onlyReads(sql, real);
-        if (writes || !(isReadOnly || isOutOfReach)) {
+        if (writes || !(isReadOnly || isOutOfReach || !locks.isManaged())) {
             passDue(writes);
         }
     }
@@ -196,6 +197,10 @@ final class LockedTransaction {
             lost.addSuppressed(ofSession);
             throw lost;
         }
+        passed.keySet().stream()
+                .findFirst()
+                .filter(LockTerms::isReleased)
+                .ifPresent(term -> ofSession.addSuppressed(LockTerms.outlasted(term)));
     }
 
     void end(boolean hasCommitted) {

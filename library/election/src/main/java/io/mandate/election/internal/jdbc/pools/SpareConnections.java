@@ -45,8 +45,17 @@ public final class SpareConnections {
 
     /** Returns null if the pool has a connection left, if it is unknown, and if the login fails. */
     public static @Nullable Connection besideExhausted(DataSource source, Role role) {
+        return open(source, role, false);
+    }
+
+    /** As {@link #besideExhausted}, also if the pool has a connection left, which another thread may take first. */
+    public static @Nullable Connection beside(DataSource source, Role role) {
+        return open(source, role, true);
+    }
+
+    private static @Nullable Connection open(DataSource source, Role role, boolean always) {
         try {
-            Connection spare = logIn(source);
+            Connection spare = logIn(source, always);
             return spare == null ? null : prepared(spare, role);
         } catch (ReflectiveOperationException | SQLException | RuntimeException failure) {
             GuardLog.of("SpareConnections")
@@ -70,17 +79,21 @@ public final class SpareConnections {
         }
     }
 
-    private static @Nullable Connection logIn(DataSource source) throws ReflectiveOperationException, SQLException {
+    private static @Nullable Connection logIn(DataSource source, boolean always)
+            throws ReflectiveOperationException, SQLException {
         DataSource tomcat = tomcatBehind(source);
         if (tomcat != null) {
-            return isFull(get(tomcat, "getNumActive"), get(tomcat, "getMaxActive"))
+            return always || isFull(get(tomcat, "getNumActive"), get(tomcat, "getMaxActive"))
                     ? DriverLogins.tomcat(tomcat)
                     : null;
         } else if (unwrapped(source, DriverLogins.DBCP) instanceof DataSource dbcp) {
-            return isFull(get(dbcp, "getNumActive"), get(dbcp, "getMaxTotal")) ? DriverLogins.dbcp(dbcp) : null;
+            return always || isFull(get(dbcp, "getNumActive"), get(dbcp, "getMaxTotal"))
+                    ? DriverLogins.dbcp(dbcp)
+                    : null;
         } else if (unwrapped(source, DriverLogins.HIKARI) instanceof DataSource hikari) {
             Object running = get(hikari, "getHikariPoolMXBean");
-            if (running != null && isFull(get(running, "getActiveConnections"), get(hikari, "getMaximumPoolSize"))) {
+            if (running != null
+                    && (always || isFull(get(running, "getActiveConnections"), get(hikari, "getMaximumPoolSize")))) {
                 DataSource driver = (DataSource) get(running, "getUnwrappedDataSource");
                 return get(hikari, "getUsername") instanceof String user
                         ? driver.getConnection(user, (String) get(hikari, "getPassword"))

@@ -8,7 +8,9 @@ import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.internal.OutsideEffects;
 import io.mandate.election.internal.RunSignals;
+import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.run.RunContext;
 import io.mandate.election.internal.threads.InterruptibleRun;
 import io.mandate.election.spi.jdbc.JobTenant;
 import io.mandate.election.spi.retry.LogText;
@@ -20,6 +22,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -120,15 +123,20 @@ public final class RunPieces {
             }
         }
         Queue<Map.Entry<String, GuardedAction<Connection>>> open = new ConcurrentLinkedQueue<>(all.entrySet());
-        if (parallelism > 1 && all.size() > 1) {
+        // The threads would share a lock of the caller, which would then exclude none of them.
+        boolean isUnderLock = RunContext.current().terms().nested().stream()
+                .anyMatch(term -> TermAccess.stateOf(term).isOfLock());
+        if (parallelism > 1 && all.size() > 1 && !isUnderLock) {
             JobTenant own = tenant.get();
             PieceThreads threads = new PieceThreads(fence);
             // The first transaction of a term takes all lanes over, which the threads would otherwise do against each
             // other.
             stopIfHopeless(() -> units.isDone(idOf("piece", all.firstEntry().getKey())));
+            Optional<String> place = units.place();
             threads.run(Math.min(parallelism, all.size()), ofThread -> {
-                if (own.equals(tenant.get())) {
-                    runAll(new RunUnits(ofThread, units.inNewTransaction()), open, threads::hasFailed);
+                RunUnits its = new RunUnits(ofThread, units.inNewTransaction());
+                if (own.equals(tenant.get()) && place.isPresent() && place.equals(its.place())) {
+                    runAll(its, open, threads::hasFailed);
                 }
             });
         }
@@ -138,10 +146,10 @@ public final class RunPieces {
     private void runAll(
             RunUnits ofThread, Queue<Map.Entry<String, GuardedAction<Connection>>> open, BooleanSupplier stops) {
         while (!stops.getAsBoolean()) {
-Map.Entry<String, GuardedAction<Connection>> next = open.poll();
-if (next == null) {
-return;
-}
+            Map.Entry<String, GuardedAction<Connection>> next = open.poll();
+            if (next == null) {
+                return;
+            }
             try {
                 piece(ofThread.fence(), next.getKey(), 1, id -> ofThread.once(id, next.getValue()));
             } catch (RuntimeException failsTheRunAtItsEnd) {
@@ -187,10 +195,10 @@ return;
                         run.slot(),
                         LogText.word(name),
                         "an earlier attempt has stopped during this piece, which runs at most once");
-                log.lost();
+                log.lost(name);
             }
             if (thrown.get() != null) {
-                log.lost();
+                log.lost(name);
             }
         });
         Exception failure = thrown.get();

@@ -3,12 +3,16 @@ package io.mandate.election.internal.jdbc.runs;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
+import io.mandate.election.internal.jdbc.sql.MySqlSession;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
 import java.sql.Connection;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Begins the transactions of one run's slot or pieces, each of which first passes the fence. Confined to the run's
@@ -48,6 +52,25 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
             hasChanged.set(RunThread.unwatched(() -> transaction.changeResult(operationId, expected, result)));
         });
         return hasChanged.get();
+    }
+
+    /** Returns the database, schema and login of this thread's transactions; empty if it gets none. */
+    Optional<String> place() {
+        AtomicReference<@Nullable String> place = new AtomicReference<>();
+        try {
+            RunThread.unwatched(() -> {
+                inNewTransaction.run(connection -> place.set(String.join(
+                        " ",
+                        MySqlSession.url(connection),
+                        connection.getCatalog(),
+                        connection.getSchema(),
+                        connection.getMetaData().getUserName())));
+                return place;
+            });
+            return Optional.ofNullable(place.get());
+        } catch (Exception asWithoutATenant) {
+            return Optional.empty();
+        }
     }
 
     private void inUnit(UnitWork work) throws Exception {

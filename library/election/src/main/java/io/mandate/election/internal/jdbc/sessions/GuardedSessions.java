@@ -83,6 +83,7 @@ public final class GuardedSessions implements RunGuard {
 
     /**
      * Adds the guard of a lock to this thread, until any thread closes the scope. Locks may be released in any order.
+     * An earlier guard of the same lock was left to expire, and gives way.
      *
      * @param mayBeExtended is asked when a connection is borrowed
      */
@@ -90,7 +91,8 @@ public final class GuardedSessions implements RunGuard {
         TermSessions added = new TermSessions(term, options, mayBeExtended);
         Thread holder = Thread.currentThread();
         current()
-                .without(guard -> guard.isUntilUnlock() && guard.isLifted())
+                .without(guard -> guard.isUntilUnlock()
+                        && (guard.isLifted() || guard.term.election().equals(term.election())))
                 .with(added)
                 .stay();
         return () -> {

@@ -3,6 +3,7 @@ package io.mandate.election.internal.jdbc.sessions;
 import io.mandate.election.Term;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
 import io.mandate.election.internal.jdbc.pools.PoolEviction;
+import io.mandate.election.internal.jdbc.pools.SpareConnections;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.Reconnection;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
@@ -172,7 +173,8 @@ final class MarkedSession {
 
     /** Hides the mark from successors. This takes a second connection, because the marked session is in use. */
     void retire(Logins logins) {
-        try (Connection second = more.open()) {
+        Connection spare = SpareConnections.besideExhausted(source, () -> "none");
+        try (Connection second = spare == null ? more.open() : spare) {
             try {
                 fence.retire(second, mark);
             } catch (SQLException denied) {

@@ -2,6 +2,7 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.spi.StoredElections;
 import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.annotations.SpringClasses;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import io.mandate.spring.boot.internal.shedlock.ProviderLocks;
 import java.lang.reflect.Method;
@@ -91,7 +92,7 @@ final class MovedNames {
                 && !properties.except().contains(SHEDLOCK)) {
             Stream.of(beans.getBeanDefinitionNames())
                     .flatMap(bean -> Stream.ofNullable(typeOf(bean)))
-                    .filter(type -> !type.getName().startsWith("org.springframework."))
+                    .filter(type -> !SpringClasses.include(type))
                     .forEach(type -> names.addAll(MethodIntrospector.selectMethods(
                                     type, (MethodIntrospector.MetadataLookup<String>) this::schedulerLock)
                             .values()));

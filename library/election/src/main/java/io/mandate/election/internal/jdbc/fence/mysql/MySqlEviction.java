@@ -4,6 +4,7 @@ import io.mandate.election.Term;
 import io.mandate.election.internal.jdbc.fence.Eviction;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.HolderRow;
+import io.mandate.election.internal.jdbc.fence.LockLanes;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.Identifiers;
 import io.mandate.election.internal.jdbc.sql.MySqlSession;
@@ -249,13 +250,23 @@ public final class MySqlEviction {
             if (!other.getAutoCommit() && Objects.equals(MySqlSession.of(other).isInTransaction(), true)) {
                 return false;
             }
-            try (MySqlHolderCheck check = new MySqlHolderCheck(tableOn(other, waiter), waiter.term())) {
-                HolderRow stale = check.predecessor();
-                if (stale != null) {
-                    end(check, stale);
+            boolean hasFound = endPredecessor(tableOn(other, waiter), waiter.term());
+            if (hasFound) {
+                for (String lane : LockLanes.innerOf(waiter.table().resource())) {
+                    endPredecessor(tableOn(other, waiter).of(lane), waiter.term());
                 }
-                return stale != null;
             }
+            return hasFound;
+        }
+    }
+
+    private boolean endPredecessor(FenceTable row, Term term) throws SQLException {
+        try (MySqlHolderCheck check = new MySqlHolderCheck(row, term)) {
+            HolderRow stale = check.predecessor();
+            if (stale != null) {
+                end(check, stale);
+            }
+            return stale != null;
         }
     }
 

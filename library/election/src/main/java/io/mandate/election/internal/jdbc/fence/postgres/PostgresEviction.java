@@ -5,6 +5,7 @@ import io.mandate.election.guard.Fence;
 import io.mandate.election.internal.jdbc.fence.Claim;
 import io.mandate.election.internal.jdbc.fence.Eviction;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.fence.LockLanes;
 import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer.Route;
 import io.mandate.election.internal.jdbc.sql.Savepoints;
 import io.mandate.election.internal.jdbc.sql.Sql;
@@ -66,7 +67,7 @@ public final class PostgresEviction {
             };
             Eviction.warnOnce(table, cause, Eviction.WAITING_REMEDY + "the guard's idleTransactionTimeout");
         }
-        return new PostgresEviction(table.resource(), server.budget(), isWanted && isOffered);
+        return new PostgresEviction(LockLanes.firstOf(table.resource()), server.budget(), isWanted && isOffered);
     }
 
     /**

@@ -1,15 +1,13 @@
 package io.mandate.election.internal.jdbc.fence.transaction;
 
 import io.mandate.election.Term;
-import io.mandate.election.guard.Guard;
-import io.mandate.election.internal.jdbc.fence.Eviction;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
+import io.mandate.election.internal.jdbc.fence.LockLanes;
 import io.mandate.election.internal.jdbc.fence.ReadPoint;
 import io.mandate.election.internal.jdbc.fence.postgres.PostgresKeyLock;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HexFormat;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -27,14 +25,7 @@ public final class LockFence {
      */
     public LockFence(DataSource source, JdbcGuardOptions settings, Term term, int lane) {
         this.resource = new GuardedResource(
-                source, settings.withResource(resourceOf(term.election(), lane)), PostgresKeyLock::new);
-    }
-
-    private static String resourceOf(String lock, int lane) {
-        String prefix = lane == 0 ? "with-lock/" : "with-lock-" + lane + "/";
-        return prefix.length() + lock.length() <= Guard.NAME_CHARS_MAX && lock.equals(lock.strip())
-                ? prefix + lock
-                : prefix + "#" + HexFormat.of().formatHex(Eviction.hash(lock));
+                source, settings.withResource(LockLanes.resourceOf(term.election(), lane)), PostgresKeyLock::new);
     }
 
     /**

@@ -2,14 +2,18 @@ package io.mandate.spring.boot.internal.executors;
 
 import io.mandate.election.internal.run.ExecutorCalls;
 import java.lang.reflect.Modifier;
+import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.scheduling.TaskScheduler;
@@ -56,9 +60,20 @@ final class ExecutorProxies {
         }
         ExecutorCalls calls = new ExecutorCalls(executor);
         factory.addInterface(ExecutorCalls.Followed.class);
-        factory.addAdvice((MethodInterceptor) call -> calls.call(call.getMethod(), call.getArguments()));
+        factory.addAdvice((MethodInterceptor) call -> call.getMethod().getName().equals("newTaskFor")
+                        && isOfJdk(call.getMethod().getDeclaringClass())
+                ? newTaskFor(call.getArguments())
+                : calls.call(call.getMethod(), call.getArguments()));
         factory.setOpaque(true);
         return (Executor) factory.getProxy();
+    }
+
+    /** {@code ExecutorCompletionService} calls this protected method, which the JDK lets nobody forward. */
+    private static FutureTask<?> newTaskFor(@Nullable Object[] arguments) {
+        Object task = Objects.requireNonNull(arguments[0]);
+        return arguments.length == 1
+                ? new FutureTask<>((Callable<?>) task)
+                : new FutureTask<>((Runnable) task, arguments[1]);
     }
 
     private static boolean isOfJdk(Class<?> type) {

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot.internal.executors;
 
 import io.mandate.spring.boot.internal.annotations.GuardUse;
+import io.mandate.spring.boot.internal.annotations.SpringClasses;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.util.function.Predicate;
@@ -23,8 +24,6 @@ import org.springframework.util.ReflectionUtils;
  * order. So that scheduler gets a decorator only if it has one already, or if its class cannot have a proxy.
  */
 public final class FollowedSchedulers implements BeanPostProcessor, Ordered {
-    private static final String SPRING = "org.springframework.";
-
     /** Marks the proxies, because a refresh of the configuration initialises a bean again. */
     public interface Followed {}
 
@@ -49,8 +48,7 @@ public final class FollowedSchedulers implements BeanPostProcessor, Ordered {
                 || use.get() == GuardUse.NONE) {
             return bean;
         }
-        boolean getsProxy = canBeExtended(
-                ClassUtils.getUserClass(bean), own -> !own.getName().startsWith(SPRING));
+        boolean getsProxy = canBeExtended(ClassUtils.getUserClass(bean), own -> !SpringClasses.include(own));
         boolean isDecorated =
                 (!isPool || !getsProxy || AsyncCalls.hasDecorator(bean)) && AsyncCalls.decorateScheduler(bean);
         return getsProxy ? proxy(bean, new ScheduledTasks(isDecorated)) : bean;
@@ -73,7 +71,7 @@ public final class FollowedSchedulers implements BeanPostProcessor, Ordered {
                     field.set(proxy, field.get(scheduler));
                 },
                 field -> !Modifier.isStatic(field.getModifiers())
-                        && field.getDeclaringClass().getName().startsWith(SPRING)
+                        && SpringClasses.include(field.getDeclaringClass())
                         && field.getDeclaringClass().isInstance(proxy));
         return proxy;
     }

@@ -17,6 +17,7 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Puts the calls of {@code @WithLock} methods under the {@link LockGuard}. Thread-safe. */
 public final class LockFences {
@@ -37,7 +38,11 @@ public final class LockFences {
             EntityRefresh entities,
             Consumer<WatchedDataSource> preparation) {
         this.beans = beans;
-        this.guard = new LockGuard(settings, createsTables, ConnectionProxy.class);
+        this.guard = new LockGuard(
+                settings,
+                createsTables,
+                TransactionSynchronizationManager::isActualTransactionActive,
+                ConnectionProxy.class);
         this.leftOut = leftOut;
         this.entities = entities;
         this.preparation = preparation;

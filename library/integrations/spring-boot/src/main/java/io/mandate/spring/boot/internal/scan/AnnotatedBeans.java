@@ -12,6 +12,7 @@ import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
 import io.mandate.spring.boot.internal.annotations.GuardedMethods;
 import io.mandate.spring.boot.internal.annotations.JobNames;
 import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
+import io.mandate.spring.boot.internal.annotations.SpringClasses;
 import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
@@ -142,8 +143,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
     }
 
     private static boolean isCandidate(Class<?> type) {
-        return !type.getName().startsWith("org.springframework.")
-                && AnnotationUtils.isCandidateClass(type, LeaderOnly.class);
+        return !SpringClasses.include(type) && AnnotationUtils.isCandidateClass(type, LeaderOnly.class);
     }
 
     private void add(String name, Class<?> type) {

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot.internal.scan;
 
 import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.annotations.SpringClasses;
 import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
@@ -167,7 +168,7 @@ public final class BeanProxies implements SmartInstantiationAwareBeanPostProcess
         int modifiers = Modifier.FINAL | Modifier.STATIC | Modifier.PRIVATE | Modifier.PROTECTED;
         return (method.getModifiers() & modifiers) == Modifier.FINAL
                 && method.getDeclaringClass() != Object.class
-                && !method.getDeclaringClass().getName().startsWith("org.springframework.");
+                && !SpringClasses.include(method.getDeclaringClass());
     }
 
     private static MandateConfigurationException refused(Class<?> type, Method method, String flaw) {

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot.internal.scan;
 
 import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.annotations.SpringClasses;
 import io.mandate.spring.boot.internal.executors.FollowedExecutors;
 import io.mandate.spring.boot.internal.jdbc.SessionGuards;
 import java.lang.reflect.Field;
@@ -27,7 +28,7 @@ final class UnguardedWays {
                     target.getClass(),
                     field -> requireCovered(beans, field, target),
                     field -> Executor.class.isAssignableFrom(field.getType())
-                            && !field.getDeclaringClass().getName().startsWith("org.springframework.")
+                            && !SpringClasses.include(field.getDeclaringClass())
                             && field.trySetAccessible());
         } catch (IllegalStateException fieldOfMissingType) {
             // The class cannot be examined, which must not stop the start.

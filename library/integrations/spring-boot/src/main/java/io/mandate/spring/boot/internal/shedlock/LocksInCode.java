@@ -17,9 +17,18 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
 
-/** Puts each thread that takes a lock of Mandate's provider for ShedLock under the session guard, until the unlock. */
+/**
+ * Puts each thread that takes a lock of Mandate's provider for ShedLock under the session guard, until the unlock. A
+ * lock that a web request keeps guards its thread only until that request ends.
+ */
 public final class LocksInCode implements BeanPostProcessor, DisposableBean {
+    private static final boolean HAS_WEB = ClassUtils.isPresent(
+            "org.springframework.web.context.request.RequestContextHolder", LocksInCode.class.getClassLoader());
+
     private final BeanFactory beans;
     private final boolean isOn;
     private final Queue<Runnable> removals = new ConcurrentLinkedQueue<>();
@@ -46,6 +55,9 @@ public final class LocksInCode implements BeanPostProcessor, DisposableBean {
                 && !Unguarded.isDeclared();
         ThreadScope guarded =
                 beans.getBean(SessionGuards.class).guard().enterUntilUnlock(term, LocksInCode::isOfExecutor);
+        if (HAS_WEB) {
+            Requests.atEnd(term, guarded);
+        }
         return () -> {
             guarded.close();
             if (isInUnguardedTransaction
@@ -54,6 +66,17 @@ public final class LocksInCode implements BeanPostProcessor, DisposableBean {
                 refuseCommit(term);
             }
         };
+    }
+
+    /** Apart, because the application may lack Spring's web classes. */
+    private static final class Requests {
+        static void atEnd(Term term, ThreadScope guarded) {
+            RequestAttributes request = RequestContextHolder.getRequestAttributes();
+            if (request != null) {
+                request.registerDestructionCallback(
+                        "mandate-lock/" + term.election(), guarded::close, RequestAttributes.SCOPE_REQUEST);
+            }
+        }
     }
 
     /**
