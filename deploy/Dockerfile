@@ -24,8 +24,7 @@ USER 10001:10001
 WORKDIR /var/lib/mandate
 VOLUME /var/lib/mandate
 # Defaults rank below all settings of the user.
-ENV MANDATE_DEFAULT_DATA_DIR=/var/lib/mandate/data \
-    MANDATE_DEFAULT_LISTEN_CLIENT_URLS=http://0.0.0.0:2379
+ENV MANDATE_DEFAULT_DATA_DIR=/var/lib/mandate/data
 EXPOSE 2379 2380
 ENTRYPOINT ["mandate"]
 CMD ["server"]

@@ -90,7 +90,8 @@ greeting_at() { "$mandate" get greeting --endpoints "${addresses[$1]}:2379" | gr
 start_alone() {
     local command
     mapfile -t command < <(image '.Entrypoint[], .Cmd[]')
-    run alone "$(image '.Volumes | keys[0]')" "$(image .User)" /proc/self/ns/net "${command[@]}" &
+    run alone "$(image '.Volumes | keys[0]')" "$(image .User)" /proc/self/ns/net \
+        MANDATE_LISTEN_CLIENT_URLS=http://0.0.0.0:2379 "${command[@]}" &
     alone=$!
 }
 

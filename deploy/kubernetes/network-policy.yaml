@@ -9,9 +9,14 @@ spec:
       app.kubernetes.io/name: mandate
   policyTypes: [Ingress]
   ingress:
-    # Clients: the pods of this namespace.
+    # Clients: the members, and the pods of this namespace that have this label.
     - from:
-        - podSelector: {}
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: mandate
+        - podSelector:
+            matchLabels:
+              mandate.io/client: "true"
       ports:
         - port: 2379
     - from:

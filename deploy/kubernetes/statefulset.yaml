@@ -48,6 +48,7 @@ spec:
           args:
             - server
             - --default-name=$(POD)
+            - --default-listen-client-urls=http://0.0.0.0:2379
             - --default-advertise-client-urls=http://$(POD).$(DOMAIN):2379
             # Probes have a port of their own, which answers when clients hold all connections.
             - --default-listen-metrics-urls=http://0.0.0.0:2381

@@ -167,10 +167,9 @@ final class NodeFlags {
     @Option(
             names = "--auto-compaction-retention",
             paramLabel = "N",
-            defaultValue = "0",
             description = "History to keep: a duration (a number without a unit means hours), or a number of revisions;"
-                    + " 0 keeps everything (${DEFAULT-VALUE}).")
-    String autoCompactionRetention;
+                    + " 0 keeps everything (as much as the quota holds).")
+    String autoCompactionRetention = "";
 
     @Option(
             names = {"--watch-progress-notify-interval", "--experimental-watch-progress-notify-interval"},
@@ -183,9 +182,8 @@ final class NodeFlags {
             names = "--cors",
             paramLabel = "ORIGIN",
             split = ",",
-            defaultValue = "*",
-            description = "Origins whose pages may call the JSON gateway (${DEFAULT-VALUE}).")
-    List<String> corsOrigins;
+            description = "Origins whose pages may call the JSON gateway, or * for all (none).")
+    List<String> corsOrigins = new ArrayList<>();
 
     @Option(
             names = "--enable-grpc-gateway",
@@ -462,6 +460,9 @@ final class NodeFlags {
 
     private AutoCompaction autoCompaction(Findings findings) {
         boolean byRevision = oneOf("--auto-compaction-mode", autoCompactionMode, "periodic", "revision") == 1;
+        if (autoCompactionRetention.isEmpty()) {
+            return AutoCompaction.WHEN_FULL;
+        }
         boolean bareNumber = autoCompactionRetention.matches("\\d{1,12}");
         if (byRevision && bareNumber) {
             long revisions = Long.parseLong(autoCompactionRetention);

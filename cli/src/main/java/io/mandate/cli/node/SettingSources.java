@@ -27,8 +27,8 @@ final class SettingSources {
     private static final Pattern FLAG = Pattern.compile("--[a-z][a-z-]*[a-z]");
 
     /**
-     * The settings for which an empty value does not mean "unset". Falling back to their defaults would start a new
-     * store, or admit all origins.
+     * The settings for which an empty value does not mean "unset". Falling back would start a new store, or admit the
+     * origins of a file.
      */
     private static final Set<String> KEPT_IF_EMPTY = Set.of("data-dir", "name", "initial-cluster-token", "cors");
 

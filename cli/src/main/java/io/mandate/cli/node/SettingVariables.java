@@ -4,6 +4,7 @@ import io.mandate.cli.arguments.DurationConverter;
 import io.mandate.cli.connect.SecurityOptions;
 import io.mandate.cli.environment.Variables;
 import io.mandate.cli.node.Setting.Source;
+import io.mandate.election.spi.TermVariables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +19,7 @@ final class SettingVariables {
     /** Variables of the launcher and of the client commands, which are not settings of a node. */
     private static final Set<String> OTHERS = Set.of(
             "MANDATE_ENDPOINTS",
-            "MANDATE_STORE",
+            "MANDATE_STORE", "MANDATE_RUN", "MANDATE_CONSOLE_TOKEN",
             "MANDATE_DRIVERS",
             "MANDATE_JAVA_OPTS",
             "MANDATE_DEFAULT_JAVA_OPTS",
@@ -40,7 +41,8 @@ final class SettingVariables {
         boolean inKubernetes = environment.containsKey("KUBERNETES_SERVICE_HOST");
         new TreeMap<>(environment).forEach((variable, value) -> {
             boolean isOwn = variable.startsWith("MANDATE_")
-                    && !OTHERS.contains(variable)
+                    && !OTHERS.contains(variable) && !variable.matches("MANDATE_(JDBC|CASSANDRA|MONGODB)_(USER|PASSWORD|PASSWORD_FILE)")
+                    && !TermVariables.NAMES.contains(variable)
                     && !SecurityOptions.VARIABLES.contains(variable);
             if ((!isOwn && !variable.startsWith("ETCD_"))
                     || !variable.matches("\\w+")

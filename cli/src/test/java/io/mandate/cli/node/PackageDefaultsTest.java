@@ -129,9 +129,9 @@ class PackageDefaultsTest {
     }
 
     @Test
-    void anEmptyVariableTakesBackThatOfTheImage() throws IOException {
-        assertThat(start(Packaging.IMAGE, Map.of("MANDATE_LISTEN_CLIENT_URLS", ""))
-                        .listenClientUrls())
+    void theImageListensOnlyOnLoopback() throws IOException {
+        assertThat(start(Packaging.IMAGE, Map.of()).listenPeerUrl()).isEqualTo(URI.create("http://localhost:2380"));
+        assertThat(start(Packaging.IMAGE, Map.of()).listenClientUrls())
                 .containsExactly(URI.create("http://localhost:2379"));
     }
 

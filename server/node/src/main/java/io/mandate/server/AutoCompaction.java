@@ -8,8 +8,14 @@ import java.time.Duration;
  * @apiNote For applications.
  */
 public sealed interface AutoCompaction {
-    /** The policy that never compacts automatically, which is the default. */
+    /** The policy that never compacts automatically. */
     AutoCompaction OFF = new Off();
+
+    /** The default policy. */
+    AutoCompaction WHEN_FULL = new WhenFull();
+
+    /** Compacts the oldest history when a write would exceed the quota, if history takes at least a tenth of it. */
+    record WhenFull() implements AutoCompaction {}
 
     /** Compacts history only when a client requests it. */
     record Off() implements AutoCompaction {}

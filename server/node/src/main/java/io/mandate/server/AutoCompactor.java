@@ -23,7 +23,7 @@ final class AutoCompactor {
     }
 
     static void start(AutoCompaction mode, Replica replica, ScheduledExecutorService scheduler) {
-        if (mode.equals(AutoCompaction.OFF)) {
+        if (mode.equals(AutoCompaction.OFF) || mode.equals(AutoCompaction.WHEN_FULL)) {
             return;
         }
         CompactionPlan plan = new CompactionPlan(mode);

@@ -44,7 +44,7 @@ final class CompactionPlan {
      */
     OptionalLong revisionToCompact(long nowNanos, long revision, long compactedRevision) {
         long target = switch (mode) {
-            case AutoCompaction.Off _ -> compactedRevision;
+            case AutoCompaction.Off _, AutoCompaction.WhenFull _ -> compactedRevision;
             case AutoCompaction.ByRevision(long revisions) -> revision - revisions;
             case AutoCompaction.Periodic(Duration retention) -> {
                 samples.addLast(new Sample(revision, nowNanos));

@@ -43,7 +43,9 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -126,6 +128,7 @@ public final class Node implements AutoCloseable {
                 host::reportOf,
                 options.raft(),
                 options.api(),
+                options.autoCompaction().equals(AutoCompaction.WHEN_FULL),
                 options.auth(),
                 refusals,
                 scheduler));
@@ -153,7 +156,7 @@ public final class Node implements AutoCloseable {
                 api.messageBytesMax(),
                 EtcdApiOptions.REPORTED_VERSION,
                 version(),
-                options.corsOrigins(),
+                origins(options),
                 refusals,
                 api::answersWait,
                 options.extensiveMetrics());
@@ -379,5 +382,12 @@ public final class Node implements AutoCloseable {
         LOG.info("stopping name={}", options.name());
         parts.close();
         LOG.info("stopped name={}", options.name());
+    }
+
+    /** The node's own console is also reached by the host names that the node advertises. */
+    private static Set<String> origins(NodeOptions options) {
+        Set<String> origins = new HashSet<>(options.corsOrigins());
+        options.advertiseClientUrls().forEach(url -> origins.add(url.getScheme() + "://" + url.getRawAuthority()));
+        return origins;
     }
 }

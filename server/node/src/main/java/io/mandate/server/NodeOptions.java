@@ -198,11 +198,11 @@ public record NodeOptions(
         private RaftSettings raft = RaftSettings.DEFAULT;
         private EtcdApiOptions api = EtcdApiOptions.DEFAULT;
         private WatchLimits watches = WatchLimits.DEFAULT;
-        private AutoCompaction autoCompaction = AutoCompaction.OFF;
+        private AutoCompaction autoCompaction = AutoCompaction.WHEN_FULL;
         private @Nullable TlsOptions clientTls;
         private @Nullable TlsOptions peerTls;
         private AuthOptions auth = AuthOptions.DEFAULT;
-        private Set<String> corsOrigins = Set.of("*");
+        private Set<String> corsOrigins = Set.of();
         private @Nullable BackupSchedule backups;
         private boolean forceNewCluster;
         private Duration initialClusterWait = Duration.ZERO;
@@ -298,10 +298,7 @@ public record NodeOptions(
             return this;
         }
 
-        /**
-         * Sets the policy for compacting history. The default is {@link AutoCompaction#OFF}, with which history grows
-         * until a client compacts it.
-         */
+        /** Sets the policy for compacting history. The default is {@link AutoCompaction#WHEN_FULL}. */
         public Builder autoCompaction(AutoCompaction autoCompaction) {
             this.autoCompaction = autoCompaction;
             return this;
@@ -345,7 +342,9 @@ public record NodeOptions(
             return this;
         }
 
-        /** Sets the origins whose web pages may call the JSON gateway. The default is {@code "*"}, which allows all. */
+        /**
+         * Sets the origins whose web pages may call the JSON gateway. By default none may, and {@code "*"} allows all.
+         */
         public Builder corsOrigins(Set<String> corsOrigins) {
             this.corsOrigins = corsOrigins;
             return this;

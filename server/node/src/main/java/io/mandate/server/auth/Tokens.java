@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A simple token is random. All nodes learn of it from the log of group 0, and each keeps it for as long as it is
  * used there. It is in no snapshot, so a node may have forgotten it after a restart; the client then logs in again, as
  * with etcd. A JWT is known once its signature has been verified.
+ *
+ * <p>A token is revoked by a login of the same token for version 0 of the users, which no node accepts.
  */
 public final class Tokens implements StateMachineListener {
     /**
@@ -41,7 +43,8 @@ public final class Tokens implements StateMachineListener {
     public record Token(String user, long authVersion, long expiryMillis) {}
 
     private final Map<Bytes, Token> known = new LruMap<>(TOKENS_MAX);
-    private final Replica groupZero;
+    private final Map<Bytes, Boolean> revokedJwts = new LruMap<>(TOKENS_MAX);
+private final Replica groupZero;
     private final long ttlMillis;
     private final @Nullable JwtKeys jwt;
     private final InstantSource clock;
@@ -72,7 +75,11 @@ public final class Tokens implements StateMachineListener {
      */
     public CompletableFuture<String> issue(String user, AuthState auth, boolean onlyHere) {
         if (jwt != null) {
-            return CompletableFuture.completedFuture(jwt.sign(user, auth.revision(), clock.millis() + ttlMillis));
+            // The JWTs of one user and second are equal, so one of them may have been revoked.
+long expiryMillis = clock.millis() + ttlMillis;
+String signed = jwt.sign(user, auth.revision(), expiryMillis);
+while (isRevoked(hash(signed))) { expiryMillis += 1_000; signed = jwt.sign(user, auth.revision(), expiryMillis); }
+return CompletableFuture.completedFuture(signed);
         }
         String token = HexFormat.of().formatHex(Passwords.random(RANDOM_BYTES));
         if (onlyHere) {
@@ -84,13 +91,25 @@ public final class Tokens implements StateMachineListener {
                 .thenApply(applied -> token);
     }
 
-    @Override
-    public void applied(long term, List<Applied> batch) {
+    /** Ends a token on all nodes, or only on this one while there is no leader. Does nothing for an unknown token. */
+public CompletableFuture<?> revoke(String text) {
+Optional<Token> token = use(text);
+token.ifPresent(_ -> remove(hash(text)));
+return token.isPresent() && groupZero.status().hasLeader()
+? groupZero.propose(Request.of(new Command.Login(token.get().user, 0, hash(text), 0)))
+: CompletableFuture.completedFuture(null);
+}
+
+private synchronized void remove(Bytes hash) {
+known.remove(hash);
+if (jwt != null) { revokedJwts.put(hash, true); }
+}
+
+private synchronized boolean isRevoked(Bytes hash) { return revokedJwts.containsKey(hash); }
+
+@Override public void applied(long term, List<Applied> batch) {
         for (Applied applied : batch) {
-            if (jwt == null && applied.outcome() instanceof Outcome.LoggedIn loggedIn) {
-                Command.Login login = loggedIn.login();
-                add(login.tokenHash(), new Token(login.user(), login.authVersion(), login.issuedMillis() + ttlMillis));
-            }
+            if (applied.outcome() instanceof Outcome.LoggedIn loggedIn) { Command.Login login = loggedIn.login(); if (login.authVersion() == 0) { remove(login.tokenHash()); } else if (jwt == null) { add(login.tokenHash(), new Token(login.user(), login.authVersion(), login.issuedMillis() + ttlMillis)); } }
         }
     }
 
@@ -102,7 +121,7 @@ public final class Tokens implements StateMachineListener {
     }
 
     private synchronized void add(Bytes hash, Token token) {
-        known.put(hash, token);
+        if (!isRevoked(hash)) { known.put(hash, token); }
     }
 
     /** Looks a token up, and prolongs a simple one; empty if it is unknown or has expired. */

@@ -19,6 +19,7 @@ import io.mandate.server.etcd.call.ElectionWait;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.LongAnswers;
+import io.mandate.server.etcd.call.OldHistory;
 import io.mandate.server.etcd.call.Quota;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
@@ -114,6 +115,7 @@ public final class EtcdApi implements AutoCloseable {
      * @param groups the groups, indexed by their numbers
      * @param members the members of the cluster
      * @param raft the settings of the groups
+     * @param dropsHistory whether a full group drops its oldest history before it refuses a write
      * @param scheduler for short periodic tasks
      * @throws IOException if the keys of tokens or the audit log cannot be used
      */
@@ -123,6 +125,7 @@ public final class EtcdApi implements AutoCloseable {
             NodeReport.Source reports,
             RaftSettings raft,
             EtcdApiOptions options,
+            boolean dropsHistory,
             AuthOptions auth,
             Refusals refusals,
             ScheduledExecutorService scheduler)
@@ -142,13 +145,18 @@ public final class EtcdApi implements AutoCloseable {
                 new AnswerRoom(answers.limits(), memory.allowanceOfLongAnswers(), scheduler, LONG_ANSWER_WAIT_MILLIS);
         this.refusals = refusals;
         this.quotas = replicas.stream()
-                .map(replica -> new Quota(replica, groupQuotaBytes, groups.size(), answers.limits()))
+                .map(replica -> new Quota(
+                        replica,
+                        groupQuotaBytes,
+                        groups.size(),
+                        answers.limits(),
+                        dropsHistory ? new OldHistory(replica, scheduler) : null))
                 .toList();
         Tokens tokens = tokens(auth, groupZero);
         this.access = new AccessControl(groupZero, tokens, auth.certificateUsers(), signatures, scheduler);
         this.logins = new Logins(groupZero, tokens, new Passwords(auth.bcryptCost()), hashing, refusals);
         this.audit = auth.auditLog() == null ? null : new AuditLog(auth.auditLog());
-        this.consoles = new Consoles(replicas, members, reports, access);
+        this.consoles = new Consoles(replicas, members, reports, access, tokens);
         groupZero.addListener(tokens);
         groupZero.addListener(access);
         List<RequireLeaderStreams> requireLeaderStreams = groups.stream()

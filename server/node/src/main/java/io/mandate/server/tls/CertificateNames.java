@@ -7,8 +7,10 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import javax.naming.InvalidNameException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -29,17 +31,19 @@ public final class CertificateNames {
         }
     }
 
-    /** The subject's most specific common name; empty if it has none. */
+    /** The subject's most specific common name; empty if it has none, or if that one is no text. */
     public static String commonName(X509Certificate certificate) {
+        Object name = "";
         try {
-            return new LdapName(certificate.getSubjectX500Principal().getName())
-                    .getRdns().stream()
-                            .filter(part -> part.getType().equals("CN") && part.getValue() instanceof String)
-                            .map(part -> (String) part.getValue())
-                            .reduce("", (earlier, later) -> later);
-        } catch (InvalidNameException malformed) {
+            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                // One part may join several attributes, as in CN=app+OU=shop.
+                Attribute names = part.toAttributes().get("CN");
+                name = names == null ? name : names.get(names.size() - 1);
+            }
+        } catch (NamingException malformed) {
             return "";
         }
+        return name instanceof String text ? text : "";
     }
 
     /** Whether one of the alternative names matches a host's name or address (RFC 9525 §6.3). Nothing is looked up. */

@@ -29,7 +29,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +64,11 @@ public final class PortTls implements AutoCloseable {
      * The TLS contexts from one load of the files. New contexts know no earlier session, so a revoked certificate
      * cannot resume one.
      */
-    private record Loaded(SslContext listening, SslContext connecting, Instant expiry) {}
+    private record Loaded(
+            SslContext listening,
+            SslContext connecting,
+            Instant expiry,
+            @Nullable CertificateChecks trust) {}
 
     static {
         // Turns off SNI for servers, because the JDK aborts a handshake whose host name has an underscore, which Go and
@@ -140,14 +144,14 @@ public final class PortTls implements AutoCloseable {
         SslContextBuilder listening = SslContextBuilder.forServer(keys).applicationProtocolConfig(HTTP1_FIRST);
         SslContextBuilder connecting = SslContextBuilder.forClient()
                 .keyManager(options.connecting() == null ? keys : keysOf(options.connecting()));
-        if (options.trust() == null) {
+        CertificateChecks trust = options.trust() == null ? null : new CertificateChecks(options.trust());
+        if (trust == null) {
             connecting.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
         } else {
-            TrustManager trust = new CertificateChecks(options.trust());
             listening.trustManager(trust).clientAuth(ClientAuth.REQUIRE);
             connecting.trustManager(trust).endpointIdentificationAlgorithm("HTTPS");
         }
-        return new Loaded(build(listening, options), build(connecting, options), expiry);
+        return new Loaded(build(listening, options), build(connecting, options), expiry, trust);
     }
 
     private static KeyManagerFactory keysOf(TlsOptions.KeyFiles files) {
@@ -190,10 +194,11 @@ public final class PortTls implements AutoCloseable {
      * response.
      */
     public SslHandler accepted(Channel channel) {
-        SslContext listening = loaded.get().listening();
-        return port.equals("client")
-                ? new PacedSslHandler(channel, listening.newEngine(channel.alloc()), handshakes)
-                : listening.newHandler(channel.alloc(), handshakes);
+        Loaded files = loaded.get();
+        SslHandler tls = port.equals("client")
+                ? new PacedSslHandler(channel, files.listening.newEngine(channel.alloc()), handshakes)
+                : files.listening.newHandler(channel.alloc(), handshakes);
+        return ResumedSessions.checked(tls, channel, files.trust);
     }
 
     /**
@@ -202,7 +207,11 @@ public final class PortTls implements AutoCloseable {
      */
     public SslHandler connecting(Channel channel, InetSocketAddress address) {
         String host = UrlAuthority.withoutRoot(address.getHostString());
-        return loaded.get().connecting().newHandler(channel.alloc(), host, address.getPort(), handshakes);
+        Loaded files = loaded.get();
+        return ResumedSessions.checked(
+                files.connecting.newHandler(channel.alloc(), host, address.getPort(), handshakes),
+                channel,
+                files.trust);
     }
 
     /**

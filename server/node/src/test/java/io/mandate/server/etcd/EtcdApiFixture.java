@@ -115,6 +115,7 @@ final class EtcdApiFixture implements AutoCloseable {
                     member -> CompletableFuture.completedFuture(new NodeReport(0, 0, List.of())),
                     new RaftSettings(groupCount, 100, 300, 1_000, REQUEST_BYTES_MAX),
                     new EtcdApiOptions(quotaBytes * groupCount, OPERATIONS_MAX),
+                    false,
                     auth,
                     refusals,
                     scheduler);

@@ -2,11 +2,28 @@ package io.mandate.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mandate.server.Eventually;
 import io.mandate.tls.Pem;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -17,6 +34,8 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.security.auth.x500.X500Principal;
@@ -67,6 +86,99 @@ class HandshakesTest {
         assertThatThrownBy(() -> shake(node, ofOther, HOST, expired, other)).hasMessageContaining("has expired");
         assertThatThrownBy(() -> shake(ofOther, node, HOST, expired, other)).hasMessageContaining("has expired");
         assertThatThrownBy(() -> shake(node, node, HOST, expired)).hasMessageContaining("has expired");
+    }
+
+    @Test
+    void theLastCommonNameCountsAlsoBesideAnotherAttribute() throws Exception {
+        for (String subject :
+                List.of("CN=app+OU=shop,CN=root", "C=DE+CN=app,CN=root", "CN=app+2.5.4.5=#130131,CN=root")) {
+            assertThat(CertificateNames.commonName(
+                            signed(forHost(AUTHORITY, subject), node, authority).certificate()))
+                    .isEqualTo("app");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void aSessionIsNotResumedAfterItsCertificateHasExpired(String protocol) throws Exception {
+        CertifiedKey brief = authority.issue("app", List.of(HOST), Instant.now().plusSeconds(5));
+        try (PortTls calling = port(brief, authority);
+                PortTls called = port(node, authority)) {
+            // Loads the classes, and begins the session.
+            boolean wasServed = isServed(calling, called, protocol);
+            assumeTrue(
+                    wasServed
+                            || Instant.now()
+                                    .isBefore(brief.certificate().getNotAfter().toInstant()),
+                    "the machine is too busy");
+            assertThat(wasServed).isTrue();
+            Eventually.eventually(
+                    "it has expired",
+                    () -> Instant.now()
+                            .isAfter(brief.certificate().getNotAfter().toInstant()));
+
+            assertThat(isServed(calling, called, protocol)).isFalse();
+        }
+    }
+
+    private static boolean isServed(PortTls calling, PortTls called, String protocol) throws Exception {
+        CompletableFuture<Boolean> served = new CompletableFuture<>();
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try {
+            Channel port = new ServerBootstrap()
+                    .group(loop)
+                    .channel(NioServerSocketChannel.class)
+                    .childHandler(new ChannelInitializer<>() {
+                        @Override
+                        protected void initChannel(Channel channel) {
+                            channel.pipeline()
+                                    .addLast(called.accepted(channel), new SimpleChannelInboundHandler<ByteBuf>() {
+                                        @Override
+                                        protected void channelRead0(ChannelHandlerContext context, ByteBuf request) {
+                                            context.writeAndFlush(request.retain());
+                                        }
+
+                                        @Override
+                                        public void exceptionCaught(ChannelHandlerContext context, Throwable refused) {
+                                            context.close();
+                                        }
+                                    });
+                        }
+                    })
+                    .bind(InetAddress.getLoopbackAddress(), 0)
+                    .sync()
+                    .channel();
+            Channel caller = new Bootstrap()
+                    .group(loop)
+                    .channel(NioSocketChannel.class)
+                    .handler(new ChannelInitializer<>() {
+                        @Override
+                        protected void initChannel(Channel channel) {
+                            SslHandler tls =
+                                    calling.connecting(channel, InetSocketAddress.createUnresolved(HOST, 2380));
+                            tls.engine().setEnabledProtocols(new String[] {protocol});
+                            channel.pipeline().addLast(tls, new SimpleChannelInboundHandler<ByteBuf>() {
+                                @Override
+                                protected void channelRead0(ChannelHandlerContext context, ByteBuf answer) {
+                                    served.complete(true);
+                                }
+
+                                @Override
+                                public void exceptionCaught(ChannelHandlerContext context, Throwable refused) {
+                                    context.close();
+                                }
+                            });
+                        }
+                    })
+                    .connect(port.localAddress())
+                    .sync()
+                    .channel();
+            caller.closeFuture().addListener(_ -> served.complete(false));
+            caller.writeAndFlush(Unpooled.wrappedBuffer(new byte[1]));
+            return served.get(1, TimeUnit.MINUTES);
+        } finally {
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.mandate.verify.faults;
 
 import io.grpc.Channel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.mandate.etcdapi.CompactionRequest;
 import io.mandate.etcdapi.KVGrpc;
@@ -161,6 +162,7 @@ final class GroupLoad implements AutoCloseable {
         if (lastRevision > REPEATED_WATCH_REVISIONS_MAX) {
             return;
         }
+        compacted = Math.max(compacted, compactedByStore(lastRevision));
         try (HistoryWatch again = HistoryWatch.start(store, Math.floorMod(seed, store.size()), compacted + 1)) {
             List<LogEntry> repeated = again.awaitRevision(lastRevision, CATCH_UP_TIMEOUT);
             List<LogEntry> kept =
@@ -171,6 +173,24 @@ final class GroupLoad implements AutoCloseable {
                         "WATCH_DIFFERS: the watch during the load and the one after it report different histories");
             }
         }
+    }
+
+    /** Finds by bisection how far a full store has compacted by itself. */
+    private long compactedByStore(long lastRevision) {
+        Channel leader = store.channel(store.awaitLeader());
+        long gone = compacted;
+        for (long kept = lastRevision, next = gone + 1; gone + 1 < kept; next = (gone + kept) / 2) {
+            try {
+                range(leader, next);
+                kept = next;
+            } catch (StatusRuntimeException refused) {
+                if (refused.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
+                    throw refused;
+                }
+                gone = next;
+            }
+        }
+        return gone;
     }
 
     /** Checks that every node has the state that follows from the log, and that all hashes are equal. */

@@ -105,6 +105,26 @@ class KillLoopTest {
     }
 
     @Test
+    @Tag("long")
+    @Timeout(600)
+    void aFullStoreThatDropsItsHistoryLosesNothing() {
+        try (ProcessCluster cluster = ProcessCluster.of(
+                        TestedServer.mandate(), 3, directory, "--quota-backend-bytes=2MB")
+                .start()) {
+            FaultLoop.Report report = FaultLoop.run(
+                    cluster,
+                    new FaultLoop.Options(
+                            Collections.nCopies(6, Fault.KILL_ONE), 1, CLIENTS, KEYS, 30_000, false, seed));
+
+            System.out.println(report);
+            assertThat(report.failures())
+                    .as("seed %d%s", seed, cluster.logTails())
+                    .isEmpty();
+            assertThat(cluster.nodes()).anyMatch(node -> node.process().log().contains("the store is full"));
+        }
+    }
+
+    @Test
     @Timeout(180)
     void killsLoseNothingInAnyGroup() {
         run(ServerKind.MANDATE, Collections.nCopies(2, Fault.KILL_ONE), 4, 1_000);

@@ -17,15 +17,19 @@ import io.mandate.server.memory.Share;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.StateMachineListener;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the data of one group within two bounds: keys and values within the space quota, as in etcd, and all that the
  * keyspace holds within what {@link Share#DATA} gives the group. Beyond either it raises the NOSPACE alarm, and all
- * members then refuse the commands that need space. Thread-safe.
+ * members then refuse the commands that need space. Where no retention is set, it first drops {@link OldHistory}.
+ * Thread-safe.
  *
  * <p>The quota leaves out the tombstones at the compacted revision: only the compaction of a later revision frees them,
  * and a full store could not make one. Pinned history raises no alarm either.
@@ -49,7 +53,16 @@ public final class Quota implements StateMachineListener {
     /** Smaller writes are not reserved: the limit of calls in progress bounds their sum. */
     private static final int RESERVED_BYTES_MIN = 1 << 10;
 
+    /** History is dropped only if it takes this part of the limit, or else every few writes would compact. */
+    private static final int HISTORY_PART_MIN = 10;
+
+    static final long REFUSED = -1;
+
+    /** The write may fit after {@link #dropHistory}. */
+    static final long AFTER_DROP = -2;
+
     private final Replica replica;
+    private final @Nullable OldHistory history;
     private final long quotaBytes;
     private final long shareBytes;
     private final long heapBytesMax;
@@ -57,9 +70,15 @@ public final class Quota implements StateMachineListener {
     private final AtomicLong admittedBytes = new AtomicLong();
     private final AtomicBoolean raising = new AtomicBoolean();
 
-    /** @param quotaBytes the group's share of the space quota */
-    public Quota(Replica replica, long quotaBytes, int groups, AnswerLimits answers) {
+    /**
+     * Creates the quota of a group.
+     *
+     * @param quotaBytes the group's share of the space quota
+     * @param history null if history is not dropped to make room
+     */
+    public Quota(Replica replica, long quotaBytes, int groups, AnswerLimits answers, @Nullable OldHistory history) {
         this.replica = replica;
+        this.history = history;
         this.quotaBytes = quotaBytes;
         this.groups = groups;
         this.shareBytes = replica.memory().bytes(Share.DATA) / groups;
@@ -67,15 +86,18 @@ public final class Quota implements StateMachineListener {
     }
 
     /**
-     * Admits a write. Returns the bytes to {@link #release} when it is decided, or a negative number if it is refused.
+     * Admits a write. Returns the bytes to {@link #release} when it is decided, {@link #REFUSED} or
+     * {@link #AFTER_DROP}.
+     *
+     * @param hasWaited whether history was dropped for this write, which then goes on however little is left
      */
-    long admit(Request request, int requestBytes) {
+    long admit(Request request, int requestBytes, boolean hasWaited) {
         Command command = request.command();
         Keyspace keyspace = replica.keyspace();
         if (!command.growsData()) {
             // The alarm does not stop changes of users, so that a full store can be administered.
             boolean adds = command instanceof AuthChange change && change.adds();
-            return adds && heapBytes(keyspace) + requestBytes > heapBytesMax ? -1 : 0;
+            return adds && heapBytes(keyspace) + requestBytes > heapBytesMax ? REFUSED : 0;
         }
         long growth = requestBytes + (command instanceof TxnOperation operation ? beyondItsBytes(operation) : 0);
         long reserved = growth < RESERVED_BYTES_MIN ? 0 : growth;
@@ -83,10 +105,23 @@ public final class Quota implements StateMachineListener {
         if (exceeds(keyspace, coming, requestBytes)
                 && exceeds(keyspace, coming - pinnedBytes(keyspace), requestBytes)) {
             release(reserved);
+            long droppable = droppableBytes(hasWaited);
+            if (droppable > 0 && !exceeds(keyspace, growth - droppable, requestBytes)) {
+                return AFTER_DROP;
+            }
             raiseAlarm(keyspace);
-            return -1;
+            return REFUSED;
         }
         return reserved;
+    }
+
+    private long droppableBytes(boolean howeverFew) {
+        long bytes = history == null ? 0 : history.bytes();
+        return howeverFew || bytes >= limitBytes() / HISTORY_PART_MIN ? bytes : 0;
+    }
+
+    CompletableFuture<?> dropHistory() {
+        return Objects.requireNonNull(history).drop();
     }
 
     /**
@@ -144,7 +179,8 @@ public final class Quota implements StateMachineListener {
     public void tellIfExceeded(int group) {
         Keyspace keyspace = replica.keyspace();
         boolean isTrimming = keyspace.trimmedRevision() < keyspace.compactedRevision();
-        long leavingBytes = isTrimming ? keyspace.sizeInQuotaBytes() - keyspace.sizeInUseBytes() : 0;
+        long leavingBytes =
+                isTrimming ? keyspace.sizeInQuotaBytes() - keyspace.sizeInUseBytes() : droppableBytes(false);
         if (!exceeds(keyspace, CHANGE_BYTES - leavingBytes, 0)) {
             return;
         }
@@ -214,7 +250,11 @@ public final class Quota implements StateMachineListener {
                 && keyspace.trimmedRevision() >= keyspace.compactedRevision()
                 && replica.hasCaughtUp()
                 && batch.stream().anyMatch(Quota::hasAdded)) {
-            raiseAlarm(keyspace);
+            if (droppableBytes(false) > 0) {
+                dropHistory();
+            } else {
+                raiseAlarm(keyspace);
+            }
         }
     }
 

@@ -22,6 +22,9 @@ public final class Writes {
      */
     private static final int ATTEMPTS_MAX = 10;
 
+    /** The most steps of dropping history that a write waits for, which takes some seconds. */
+    private static final int DROPS_MAX = 500;
+
     private final Replica replica;
     private final Quota quota;
 
@@ -41,23 +44,27 @@ public final class Writes {
     }
 
     private CompletableFuture<Outcome> write(Caller caller, Request request, BooleanSupplier abandoned) {
-        return caller.authorizeWrite(request).thenCompose(version -> propose(caller, request, version, abandoned, 1));
+        return caller.authorizeWrite(request)
+                .thenCompose(version -> propose(caller, request, version, abandoned, 1, 0));
     }
 
     private CompletableFuture<Outcome> propose(
-            Caller caller, Request request, long authVersion, BooleanSupplier abandoned, int attempt) {
+            Caller caller, Request request, long authVersion, BooleanSupplier abandoned, int attempt, int drops) {
         Request authorised =
                 new Request(request.command(), caller.own(request.id()), authVersion, request.answerBound());
         int requestBytes = RequestCodec.size(authorised);
-        long reserved = quota.admit(authorised, requestBytes);
-        if (reserved < 0) {
+        long reserved = quota.admit(authorised, requestBytes, drops > 0);
+        if (reserved == Quota.AFTER_DROP && drops < DROPS_MAX) {
+            return quota.dropHistory()
+                    .thenCompose(_ -> propose(caller, request, authVersion, abandoned, attempt, drops + 1));
+        } else if (reserved < 0) {
             return CompletableFuture.failedFuture(EtcdErrors.NO_SPACE.asRuntimeException());
         }
         CompletableFuture<Outcome> decided = replica.propose(authorised, requestBytes, abandoned);
         return (reserved == 0 ? decided : decided.whenComplete((outcome, failure) -> quota.release(reserved)))
                 .thenCompose(outcome -> usersHaveChanged(outcome) && attempt < ATTEMPTS_MAX
                         ? caller.authorizeLatest(Requirement.of(request))
-                                .thenCompose(latest -> propose(caller, request, latest, abandoned, attempt + 1))
+                                .thenCompose(latest -> propose(caller, request, latest, abandoned, attempt + 1, drops))
                         : CompletableFuture.completedFuture(outcome));
     }
 

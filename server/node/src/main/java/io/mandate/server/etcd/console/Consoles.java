@@ -15,11 +15,15 @@ import io.mandate.console.view.Views;
 import io.mandate.etcdapi.console.ConsoleGrpc;
 import io.mandate.etcdapi.console.JobRequest;
 import io.mandate.etcdapi.console.JobResponse;
+import io.mandate.etcdapi.console.LogOutRequest;
+import io.mandate.etcdapi.console.LogOutResponse;
 import io.mandate.etcdapi.console.View;
 import io.mandate.etcdapi.console.ViewRequest;
+import io.mandate.server.auth.Tokens;
 import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdErrors;
+import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.UnaryResponses;
 import io.mandate.server.etcd.call.Writes;
@@ -29,6 +33,7 @@ import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.Replica;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -53,10 +58,17 @@ public final class Consoles implements AutoCloseable {
     private final Semaphore places = new Semaphore(OPEN_MAX);
     private final NodeSection nodes;
     private final AccessControl access;
+    private final Tokens tokens;
 
-    public Consoles(List<Replica> groups, MembershipService members, NodeReport.Source reports, AccessControl access) {
+    public Consoles(
+            List<Replica> groups,
+            MembershipService members,
+            NodeReport.Source reports,
+            AccessControl access,
+            Tokens tokens) {
         this.nodes = new NodeSection(groups, members, reports);
         this.access = access;
+        this.tokens = tokens;
     }
 
     /** The service of one group. */
@@ -89,7 +101,7 @@ public final class Consoles implements AutoCloseable {
                         () -> nodes.heading(replica),
                         (ServerCallStreamObserver<View>) views,
                         thread);
-                caller.authorizeLocally(Requirement.ANY_USER)
+                identify(caller)
                         .thenRun(() -> admit(query, caller))
                         .thenCompose(admitted -> stream.run().whenComplete((cancelled, failure) -> places.release()))
                         .whenComplete((cancelled, failure) -> {
@@ -106,7 +118,24 @@ public final class Consoles implements AutoCloseable {
                         responses,
                         status -> JobResponse.getDefaultInstance());
             }
+
+            @Override
+            public void logOut(LogOutRequest request, StreamObserver<LogOutResponse> responses) {
+                String token =
+                        Objects.requireNonNullElse(RequestMetadata.credentials().token(), "");
+                UnaryResponses.send(
+                        identify(access.caller(replica)).thenCompose(_ -> tokens.revoke(token)),
+                        responses,
+                        _ -> LogOutResponse.getDefaultInstance());
+            }
         };
+    }
+
+    /** A caller without a token is judged by this node's own users, so that the login form needs no majority. */
+    private static CompletableFuture<Long> identify(Caller caller) {
+        return caller.hasToken()
+                ? caller.authorizeLocally(Requirement.ANY_USER)
+                : CompletableFuture.completedFuture(Requirement.ANY_USER).thenApply(caller::check);
     }
 
     private static View.Builder message(Fields view) {

@@ -29,7 +29,7 @@ record LeaseSection(Replica replica, LeaseKeeper keeper) implements Section {
         Queue<Lease> oldest = new PriorityQueue<>(byGrant.reversed());
         int visible = 0;
         for (Lease lease : replica.keyspace().leases()) {
-            if (Long.toHexString(lease.id()).startsWith(request.getKey()) && caller.meets(toSee(lease))) {
+            if (hasPrefix(lease, request.getKey()) && caller.meets(toSee(lease))) {
                 visible++;
                 oldest.add(lease);
                 if (oldest.size() > Views.ROWS_MAX) {
@@ -39,6 +39,13 @@ record LeaseSection(Replica replica, LeaseKeeper keeper) implements Section {
         }
         return Section.all(oldest.stream().sorted(byGrant).map(lease -> withTime(lease, row(lease, caller))))
                 .thenApply(View.newBuilder().setTotal(visible)::addAllLeases);
+    }
+
+    /** Whether the lease's id or one of its keys begins with a prefix. */
+    private boolean hasPrefix(Lease lease, String prefix) {
+        return Long.toHexString(lease.id()).startsWith(prefix)
+                || replica.keyspace().keysOf(lease.id()).stream()
+                        .anyMatch(KeyRange.prefix(Bytes.utf8(prefix))::contains);
     }
 
     /**

@@ -31,6 +31,7 @@ record NodeSection(List<Replica> groups, MembershipService members, NodeReport.S
                 .setGroups(groups.size())
                 .setRevision(group.keyspace().revision())
                 .setHasLeader(status.hasLeader())
+                .setNowMillis(System.currentTimeMillis())
                 .build();
     }
 

@@ -16,7 +16,10 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.ProtoUtils;
+import io.mandate.keyspace.api.RequestRules;
 import io.mandate.server.meter.Refusals;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,8 +41,8 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
      */
     public static final int MESSAGE_BYTES_PER_FIELD = 16;
 
-    /** Protobuf's own limit. */
-    private static final int DEPTH_MAX = 100;
+    /** Each level of a transaction is two messages. */
+    public static final int DEPTH_MAX = 2 * RequestRules.TXN_DEPTH_MAX;
 
     /**
      * The multiple of a request's size that is reserved: it is on the heap as a message, as a command, and in its log
@@ -56,6 +59,9 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
     private static final int SMALL_THRESHOLD_BYTES = 2 << 10;
 
     private static final Status MALFORMED = Status.INTERNAL.withDescription("grpc: error unmarshalling request");
+    private static final Status TOO_DEEP = Status.INVALID_ARGUMENT.withDescription(
+            "mandate: the request nests more than " + RequestRules.TXN_DEPTH_MAX + " transactions: flatten it");
+
     private static final ServerCall.Listener<Object> NOBODY = new ServerCall.Listener<>() {};
 
     /** A request in the buffers in which it has arrived. */
@@ -71,6 +77,7 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
 
     private final ServerMethodDefinition<Object, Object> method;
     private final Descriptor requestType;
+    private final MethodDescriptor.Marshaller<Message> smallRequests;
     private final int fieldsMax;
     private final PortMemory port;
 
@@ -81,6 +88,7 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
         this.port = port;
         // Protobuf builds all descriptors at the first use of one, which must not stall the event loop and its leases.
         this.requestType = prototype().getDescriptorForType();
+        this.smallRequests = ProtoUtils.marshallerWithRecursionLimit(prototype(), DEPTH_MAX);
     }
 
     public static ServerServiceDefinition before(
@@ -125,7 +133,7 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
         try {
             int bytes = stream.available();
             if (bytes <= CallMemory.SMALL_REQUEST_BYTES && bytes <= 2 * fieldsMax) {
-                return descriptor.parseRequest(stream);
+                return smallRequests.parse(stream);
             }
             return descriptor.getType().clientSendsOneMessage() && stream instanceof Detachable buffers
                     ? new Unparsed(buffers.detach(), bytes)
@@ -138,12 +146,18 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
     private Object parseCounting(InputStream stream, int length, IntConsumer counted) throws IOException {
         byte[] bytes = new byte[length];
         stream.readNBytes(bytes, 0, length);
-        int fields = fields(CodedInputStream.newInstance(bytes), requestType, 0);
+        int fields;
+        try {
+            fields = fields(CodedInputStream.newInstance(bytes), requestType, 0);
+        } catch (StatusException refused) {
+            return refused.getStatus();
+        }
         counted.accept(fields);
         if (fields > fieldsMax) {
             return tooManyFields(fieldsMax);
         }
         CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+        in.setRecursionLimit(DEPTH_MAX);
         // A single request shares its values with the input, so a large value is not copied. The messages of a stream
         // are copied, because a small part of one may be kept for long, and would retain the whole input.
         in.enableAliasing(method.getMethodDescriptor().getType().clientSendsOneMessage());
@@ -158,14 +172,17 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
                 .getMessagePrototype());
     }
 
-    private int fields(CodedInputStream in, Descriptor type, int depth) throws IOException {
+    private int fields(CodedInputStream in, Descriptor type, int depth) throws IOException, StatusException {
+        if (depth > DEPTH_MAX) {
+            throw TOO_DEEP.asException();
+        }
         int fields = 0;
         for (int tag = in.readTag(); tag != 0 && fields <= fieldsMax; tag = in.readTag()) {
             fields++;
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             int wireType = WireFormat.getTagWireType(tag);
-            if (depth > DEPTH_MAX || wireType == WireFormat.WIRETYPE_START_GROUP) {
-                throw new IOException("nested too deeply, or in a group");
+            if (wireType == WireFormat.WIRETYPE_START_GROUP) {
+                throw new IOException("in a group");
             }
             if (field != null
                     && field.getType() == FieldDescriptor.Type.MESSAGE

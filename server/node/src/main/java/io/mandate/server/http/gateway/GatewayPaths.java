@@ -72,7 +72,8 @@ public final class GatewayPaths {
             Map.entry("lock/lock", LockGrpc.getLockMethod()),
             Map.entry("lock/unlock", LockGrpc.getUnlockMethod()),
             Map.entry("mandate/console", ConsoleGrpc.getObserveMethod()),
-            Map.entry("mandate/job", ConsoleGrpc.getSteerJobMethod()));
+            Map.entry("mandate/job", ConsoleGrpc.getSteerJobMethod()),
+            Map.entry("mandate/logout", ConsoleGrpc.getLogOutMethod()));
 
     private GatewayPaths() {}
 

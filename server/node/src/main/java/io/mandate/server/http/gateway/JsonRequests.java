@@ -11,6 +11,7 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.mandate.server.http.call.RequestParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
@@ -30,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Protobuf's own parser would take a number for base64, keep only the last of two equal names, and name no field.
  */
 final class JsonRequests {
-    /** Protobuf's own limit. */
-    private static final int DEPTH_MAX = 100;
+    private static final int DEPTH_MAX = RequestParser.DEPTH_MAX;
 
     private static final int PATH_CHARS_MAX = 100;
 
@@ -64,6 +64,7 @@ final class JsonRequests {
         this.prototype = prototype;
         this.json = new JsonReader(new InputStreamReader(new ByteBufInputStream(body.duplicate()), UTF_8));
         json.setStrictness(Strictness.LENIENT);
+        json.setNestingLimit(2 * DEPTH_MAX);
     }
 
     /** The next request, or null at the end of the body. Throws the refusal. */

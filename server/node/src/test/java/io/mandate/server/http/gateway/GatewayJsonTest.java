@@ -60,8 +60,9 @@ class GatewayJsonTest {
         assertRefused(txn, "{'compare':[{'result':'SAME'}]}", "one of EQUAL, GREATER");
         assertRefused(txn, "{'compare':[{'version':1,'lease':1}]}", "lease cannot be given together with version");
         assertRefused(txn, "{'compare':{}}", "compare is an object, but must be a list");
-        assertRefused(txn, "{'success':[{'request_txn':".repeat(51) + "{}", "more than 100 objects");
-        assertRefused(txn, "{'unknown':" + "[".repeat(255) + "]".repeat(255) + "}", "more than 255 objects and lists");
+        assertRefused(txn, "{'success':[{'request_txn':".repeat(257) + "{}", "more than 512 objects");
+        assertRefused(
+                txn, "{'unknown':" + "[".repeat(1024) + "]".repeat(1024) + "}", "more than 1024 objects and lists");
         assertRefused(txn, "{\n'compare' []}", "not JSON (near line 2");
         assertRefused(txn, "{'compare':[", "ends too early");
     }
