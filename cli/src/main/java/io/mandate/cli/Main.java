@@ -11,6 +11,7 @@ import java.io.FileDescriptor;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -57,6 +58,10 @@ public final class Main implements Runnable {
      */
     private static final Logger TRANSPORT = Logger.getLogger("io.grpc.netty");
 
+    /** PostgreSQL's driver warns of an address that it cannot parse, and quotes it with its password. */
+    private static final List<Logger> ADDRESSES =
+            List.of(Logger.getLogger("org.postgresql.Driver"), Logger.getLogger("org.postgresql.util.PGPropertyUtil"));
+
     @Spec
     private CommandSpec spec;
 
@@ -71,6 +76,7 @@ public final class Main implements Runnable {
         System.setErr(utf8(new OutputFile(FileDescriptor.err)));
         CHANNELS.setLevel(Failures.isDebugged() ? Level.WARNING : Level.SEVERE);
         TRANSPORT.setLevel(CHANNELS.getLevel());
+        ADDRESSES.forEach(logger -> logger.setLevel(Level.OFF));
         Optional<String> undecoded = UndecodedInput.find(arguments);
         if (undecoded.isPresent()) {
             System.err.println("mandate: " + undecoded.get());

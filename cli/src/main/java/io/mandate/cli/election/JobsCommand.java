@@ -8,6 +8,7 @@ import io.mandate.console.view.RunState;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.SkippedSlots;
 import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
 import java.time.Instant;
@@ -72,7 +73,10 @@ public final class JobsCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "The election's name.")
     private String name;
 
-    @Option(names = "--history", paramLabel = "JOB", description = "Print the last runs and failures of the job.")
+    @Option(
+            names = "--history",
+            paramLabel = "JOB",
+            description = "Print the last runs, failures and skipped slots of the job.")
     private @Nullable String history;
 
     @Option(
@@ -201,7 +205,8 @@ public final class JobsCommand implements Callable<Integer> {
         if (itsPartitions.isEmpty()) {
             shown.forEach(run -> rows.add(new RunRows.Row(null, run)));
         }
-        output.print(rows.stream().map(RunRows::fields).toList(), () -> RunRows.lines(rows));
+        List<SkippedSlots> skipped = jobs.skipped(job).get();
+        output.print(rows.stream().map(RunRows::fields).toList(), () -> RunRows.lines(rows, skipped));
     }
 
     private int no(OpenStore open, String why) {

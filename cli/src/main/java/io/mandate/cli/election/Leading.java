@@ -3,7 +3,8 @@ package io.mandate.cli.election;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;
-import io.mandate.election.spi.TermText;
+import io.mandate.election.spi.TermVariables;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -13,12 +14,9 @@ final class Leading {
     private Leading() {}
 
     static Map<String, String> environment(Term term, OpenStore store) {
-        return Map.of(
-                "MANDATE_ELECTION", term.election(),
-                "MANDATE_CANDIDATE", term.candidate(),
-                "MANDATE_TOKEN", Long.toString(term.token()),
-                "MANDATE_TERM", TermText.of(term),
-                "MANDATE_STORE", store.addresses());
+        Map<String, String> variables = new HashMap<>(TermVariables.of(term, System.getenv()));
+        variables.put("MANDATE_STORE", store.addresses());
+        return variables;
     }
 
     /**

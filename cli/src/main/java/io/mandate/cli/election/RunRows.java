@@ -4,8 +4,12 @@ import io.mandate.cli.output.Fields;
 import io.mandate.cli.output.Table;
 import io.mandate.election.JobRun;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.SkippedSlots;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +25,34 @@ final class RunRows {
 
     private RunRows() {}
 
-    static List<String> lines(List<Row> runs) {
-        return Table.lines(
-                List.of("RUN", "SLOT", "ATTEMPT", "INSTANCE", "TOOK", "RESULT", "FAILURE"),
-                runs.stream().map(RunRows::row).toList());
+    /** Each range of skipped slots stands before the first run of an earlier slot. */
+    static List<String> lines(List<Row> runs, List<SkippedSlots> skipped) {
+        Deque<SkippedSlots> ranges = new ArrayDeque<>(skipped);
+        List<List<String>> rows = new ArrayList<>();
+        for (Row run : runs) {
+            while (!ranges.isEmpty()
+                    && ranges.getFirst().last().isAfter(run.numbered.run().slot())) {
+                rows.add(row(ranges.removeFirst()));
+            }
+            rows.add(row(run));
+        }
+        ranges.forEach(range -> rows.add(row(range)));
+        return Table.lines(List.of("RUN", "SLOT", "ATTEMPT", "INSTANCE", "TOOK", "RESULT", "FAILURE"), rows);
+    }
+
+    private static List<String> row(SkippedSlots range) {
+        String reason = range.reason().name().toLowerCase(Locale.ROOT);
+        String extent = range.count() == 1
+                ? ""
+                : ": " + range.count() + " slots up to " + range.last().truncatedTo(ChronoUnit.MILLIS);
+        return List.of(
+                "-",
+                range.first().truncatedTo(ChronoUnit.MILLIS).toString(),
+                "-",
+                "-",
+                "-",
+                "skipped",
+                reason + extent);
     }
 
     private static List<String> row(Row row) {

@@ -18,6 +18,10 @@ class NightlyBilling {
     /** The parameter is optional. Here it lets the table show which instance has run each slot. */
     @GuardedJob(name = "nightly", cron = "${billing.cron}", zone = "UTC")
     void bill(Run run) {
+        if (run.requested()) {
+            // "Run now" adds a slot, but no night. To finish a night that has failed, retry its slot.
+            return;
+        }
         database.sql("INSERT INTO billing_run (slot, instance, token) VALUES (?, ?, ?)")
                 .params(
                         run.slot().atOffset(ZoneOffset.UTC),

@@ -1,5 +1,6 @@
 package com.example.tenants;
 
+import io.mandate.election.Run;
 import io.mandate.election.job.JobPartition;
 import io.mandate.election.job.Pieces;
 import io.mandate.spring.boot.GuardedJob;
@@ -31,7 +32,12 @@ class Billing {
      * charge and the mail of a tenant whose invoice has committed.
      */
     @GuardedJob(name = "bill", fixedRate = "${billing.hour}", partitions = 16)
-    void bill(JobPartition partition, Pieces pieces, Instant slot) {
+    void bill(JobPartition partition, Pieces pieces, Run run) {
+        if (run.requested()) {
+            // "Run now" adds a slot, but no hour. To finish an hour that has failed, retry its slot.
+            return;
+        }
+        Instant slot = run.slot();
         long hours = slot.toEpochMilli() / hour.toMillis();
         for (String tenant :
                 database.queryForList("SELECT name FROM tenant WHERE hour = ?", String.class, hours % 24)) {

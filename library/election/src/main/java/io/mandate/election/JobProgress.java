@@ -59,7 +59,7 @@ public record JobProgress(
 
     /**
      * The pieces of one slot that run {@linkplain io.mandate.election.job.Pieces#atMostOnce at most once}, and whose
-     * work has thrown or was cut off. The log has their names.
+     * work has thrown or was cut off. The run's failure names the first of them, and the log names all.
      */
     public record Lost(Instant slot, int pieces) {}
 

@@ -102,6 +102,15 @@ public final class Jobs {
     }
 
     /**
+     * Reads the last 10 ranges of slots that have had no run, as during a pause or an outage, the latest first.
+     *
+     * @throws IllegalArgumentException if no schedule can have this name
+     */
+    public CompletableFuture<List<SkippedSlots>> skipped(String job) {
+        return admin.skipped(job);
+    }
+
+    /**
      * Asks the leader to run the job once, in addition to its slots and even if the job is paused.
      *
      * <p>The run begins within some seconds, or within a minute if the leader does not have the job. It waits for a run

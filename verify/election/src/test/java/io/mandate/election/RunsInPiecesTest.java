@@ -3,6 +3,7 @@ package io.mandate.election;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.StaleTokenException;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -88,6 +90,29 @@ class RunsInPiecesTest {
     }
 
     @Test
+    void aFailureNamesItsRootCauseAndItsFirstPiecesButNoSecret() throws Exception {
+        start(job -> job, (partition, pieces, slot) -> {
+            for (int i = 0; i < 7; i++) {
+                var _ = catchThrowable(() -> pieces.atLeastOnce("rate-" + attempts.size() + "-" + mails.size(), key -> {
+                    mails.add(key);
+                    throw new IllegalStateException(
+                            "no rate",
+                            new IOException(
+                                    "GET \"https://ada:pw@rates.example:8443/v1?name=a b&key=SECRET\": refused"));
+                }));
+            }
+        });
+        request(1);
+
+        JobRun last = eventually(
+                        "a run has ended", () -> jobs.status("bill").get().lastRun(), Optional::isPresent)
+                .orElseThrow();
+        assertThat(last.failure())
+                .contains("; caused by java.io.IOException: GET \"https://rates.example:8443/…\": refused")
+                .endsWith("; failed pieces: rate-1-0, rate-1-1, rate-1-2, rate-1-3, rate-1-4 and 2 more");
+    }
+
+    @Test
     void lostMailsAreInTheResultAndStayUntilTheyAreDismissed() throws Exception {
         start(job -> job.partitions(2), (partition, pieces, slot) -> {
             for (int mail = 0; mail < 3 * partition.index(); mail++) {
@@ -101,7 +126,8 @@ class RunsInPiecesTest {
         request(2);
         JobRun last = awaitSuccess().lastRun().orElseThrow();
 
-        assertThat(last.failure()).isEqualTo("lost pieces that run at most once: 3");
+        assertThat(last.failure())
+                .isEqualTo("lost pieces that run at most once: 3; lost pieces: mail/0, mail/1, mail/2");
         assertThat(jobs.progress("bill").get().lost()).containsExactly(new JobProgress.Lost(last.slot(), 3));
         jobs.dismiss("bill", last.slot()).get();
         assertThat(jobs.progress("bill").get().lost()).isEmpty();

@@ -150,7 +150,7 @@ class SteeredPartitionsTest {
             RunSignals signals = RunSignals.of(run).orElseThrow();
             signals.countsOnce();
             if (run.attempt() == 1) {
-                signals.pieces().lost();
+                signals.pieces().lost("mail");
             }
             fleet.slowWork("bill", Duration.ofMillis(4_500)).run(run.term(), run.slot());
         });

@@ -104,6 +104,7 @@ public final class StoreConsole implements AutoCloseable {
                 .with("groups", reading.groups())
                 .with("home_group", reading.homeGroup())
                 .with("has_leader", true)
+                .with("now_millis", System.currentTimeMillis())
                 .with("notice", reading.keys().notices());
         return new Fields().with("result", view).json();
     }

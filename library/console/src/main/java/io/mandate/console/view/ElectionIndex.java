@@ -128,6 +128,13 @@ public final class ElectionIndex {
         return elections;
     }
 
+    /** Whether there is an election of this name, or may be. A partition without an owner has no key. */
+    boolean has(String election) {
+        return queues.containsKey(election)
+                || KeyLayout.workloadOf(election, this::partitions).isPresent()
+                || (isIncomplete() && !election.isEmpty());
+    }
+
     /** Returns the number of partitions of each workload. */
     SortedMap<String, Integer> workloads() {
         return workloads;

@@ -28,7 +28,7 @@ public final class ElectionView {
         Fields view = new Fields().with("total", names.size()).with("notice", index.notice());
         Set<String> shown = new TreeSet<>(names.subList(0, Math.min(Views.ROWS_MAX, names.size())));
         String chosen = request.name().isEmpty() ? names.stream().findFirst().orElse("") : request.name();
-        if (!chosen.isEmpty() && ElectionIndex.isVisible(chosen, viewer)) {
+        if (index.has(chosen) && ElectionIndex.isVisible(chosen, viewer)) {
             shown.add(chosen);
             view.with("election", detail(index, chosen, viewer));
         }

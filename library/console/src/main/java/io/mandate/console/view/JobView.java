@@ -4,6 +4,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.SkippedSlots;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.job.JobPartition;
 import io.mandate.election.spi.KeyLayout;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * @apiNote For integrations.
  */
 public final class JobView {
-    /** Truncates a schedule or failure text. The library stores 300 characters, but other programs may store more. */
+    /** Truncates a schedule or failure text. The library stores 1,000 characters, but other programs may store more. */
     private static final int TEXT_BYTES_MAX = 1_200;
 
     private JobView() {}
@@ -90,25 +91,59 @@ public final class JobView {
             records.forEach((name, record) -> texts.put(name, ElectionIndex.text(record.value())));
             StoredJob stored = StoredJob.of(job.name(), texts);
             List<JobStatus> partitions = stored.partitions();
-            for (JobStatus each : partitions.isEmpty() ? List.of(stored.status()) : partitions) {
+            JobConcerns concerns = new JobConcerns(stored.status(), stored.progress(), stored.unfinished());
+            // The run is the one whose piece the row shows.
+            concerns.runsByUrgency().stream().findFirst().ifPresent(first -> {
+                RunState state = index.stateOf(holderOf(job.election(), first.name(), texts));
+                row.with("running", row(first.run()).with("result", state.name()));
+            });
+            for (JobStatus each : inDetail ? partitions : List.<JobStatus>of()) {
                 KeyLayout.Job part = new KeyLayout.Job(job.election(), each.name());
-                if (each.running().isPresent()
-                        && each.running().equals(stored.status().running())) {
-                    RunState state = index.stateOf(part.holder(Objects.requireNonNull(texts.get(each.name()))));
-                    row.with("running", row(each.running().get()).with("result", state.name()));
-                }
-                if (inDetail && !partitions.isEmpty()) {
-                    StoredKey record = Objects.requireNonNull(records.get(each.name()));
-                    row.add("partitions", row(index, part, Map.of(each.name(), record), viewer, false));
-                }
+                StoredKey record = Objects.requireNonNull(records.get(each.name()));
+                String owner = index
+                        .candidates(holderOf(job.election(), each.name(), texts).election())
+                        .stream()
+                        .findFirst()
+                        .map(leader -> Views.shortened(leader.value()))
+                        .orElse("");
+                row.add(
+                        "partitions",
+                        row(index, part, Map.of(each.name(), record), viewer, false)
+                                .with("owner", owner));
             }
+            ProgressView.addTo(row, concerns);
             addRuns(row, stored, inDetail && partitions.isEmpty());
+            stored.skipped().stream().filter(_ -> inDetail).forEach(range -> row.add("skipped", row(range)));
             return withStatus(row, stored.status())
                     .with("partition_count", partitions.size())
+                    .with("has_no_instance", !mayHaveInstance(index, job.election(), texts))
                     .with("may_steer", records.values().stream().allMatch(viewer::maySteer));
         } catch (IllegalArgumentException foreign) {
             return row.with("unreadable", shown(String.valueOf(foreign.getMessage())));
         }
+    }
+
+    /** The instances of a job that is spread or has partitions may be candidates only in its own elections. */
+    private static boolean mayHaveInstance(ElectionIndex index, String election, Map<String, String> records) {
+        return index.isIncomplete()
+                || Stream.concat(
+                                Stream.of(election),
+                                records.keySet().stream()
+                                        .map(name -> holderOf(election, name, records)
+                                                .election()))
+                        .anyMatch(each -> !index.candidates(each).isEmpty());
+    }
+
+    private static KeyLayout.Holder holderOf(String election, String name, Map<String, String> records) {
+        return new KeyLayout.Job(election, name).holder(Objects.requireNonNull(records.get(name)));
+    }
+
+    private static Fields row(SkippedSlots range) {
+        return new Fields()
+                .with("first_millis", range.first().toEpochMilli())
+                .with("last_millis", range.last().toEpochMilli())
+                .with("slots", range.count())
+                .with("reason", range.reason().name());
     }
 
     private static void addRuns(Fields row, StoredJob job, boolean withHistory) {
@@ -120,10 +155,14 @@ public final class JobView {
                 .filter(run -> run.result() != JobRun.Result.SUCCEEDED)
                 .findFirst()
                 .ifPresent(run -> row.with("last_failure_millis", run.began().toEpochMilli()));
+        history.stream()
+                .map(NumberedRun::run)
+                .filter(JobRun::requested)
+                .findFirst()
+                .ifPresent(run -> row.with("last_request_millis", run.began().toEpochMilli()));
         UnfinishedSlots unfinished = job.unfinished();
         unfinished.slots().stream().limit(Views.ROWS_MAX).forEach(slot -> row.add("unfinished", row(slot)));
-        row.with("given_up", unfinished.givenUp()).with("waits_for_connection", unfinished.waitsForConnection());
-        ProgressView.addTo(row, new JobConcerns(job.status(), job.progress(), unfinished));
+        row.with("waits_for_connection", unfinished.waitsForConnection());
     }
 
     private static Fields withStatus(Fields row, JobStatus status) {

@@ -18,6 +18,8 @@ final class ProgressView {
                         new Fields().with("slot", lost.slot().toString()).with("pieces", lost.pieces())));
         row.with("open_request", progress.openRequest().map(Instant::toString).orElse(""))
                 .with("given_up_slot", job.givenUpSlot().map(Instant::toString).orElse(""))
+                .with("given_up", (int)
+                        job.unfinished().slots().stream().filter(job::isGivenUp).count())
                 .with("owes_slot", job.owesSlot())
                 .with("paused_partitions", job.isPartlyPaused() ? progress.pausedPartitions() : 0);
     }

@@ -41,13 +41,28 @@ export function say(selector, text) {
 
 /** What is shown: section, group, key (a prefix) and name. It is in the address, so links and Back work. */
 export function place() {
-  const given = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  const given = Object.fromEntries(new URLSearchParams(location.hash.slice(1) || location.search));
   const section = host === 'application' ? 'jobs' : 'elections';
   return { section, key: '', name: '', ...given, group: Number(given.group) || 0 };
 }
 
 export function address(changes) {
   return `#${new URLSearchParams(Object.entries({ ...place(), ...changes }).filter(([, value]) => value))}`;
+}
+
+let clockOffset = 0;
+
+/** The server's time, because the browser's clock may be wrong. */
+export const now = () => Date.now() + clockOffset;
+
+export function setClock(millis) {
+  clockOffset = millis - Date.now();
+}
+
+/** Gives the parts of a cell the handlers of an equal one: two buttons that look alike may act on different things. */
+function takeHandlers(kept, fresh) {
+  if (kept instanceof Element) kept.onclick = fresh.onclick;
+  kept.childNodes.forEach((child, i) => takeHandlers(child, fresh.childNodes[i]));
 }
 
 /** Shows rows of [id, ...cells]. Cells that have not changed stay, with the focus and the selection in them. */
@@ -63,7 +78,11 @@ export function fill(selector, rows) {
       ...headings.slice(1).map(({ className }) => element('td', { className })));
     cells.forEach((cell, column) => {
       const content = cell instanceof Node ? cell : new Text(cell);
-      if (!content.isEqualNode(row.cells[column].firstChild)) row.cells[column].replaceChildren(content);
+      const shown = row.cells[column];
+      // A narrow screen shows the heading in the cell.
+      shown.dataset.heading = headings[column].textContent;
+      if (content.isEqualNode(shown.firstChild)) takeHandlers(shown.firstChild, content);
+      else shown.replaceChildren(content);
     });
     if (body.rows[position] !== row) body.insertBefore(row, body.rows[position]);
   });

@@ -1,6 +1,6 @@
 // One election: its candidates, and its terms as a time line and as a table.
 
-import { bad, colour, duration, element, fill, find, good, literal, named, say, visible } from './elements.js';
+import { bad, colour, duration, element, fill, find, good, literal, named, now, say, visible } from './elements.js';
 
 const time = (millis) => new Date(millis).toLocaleString();
 
@@ -15,11 +15,11 @@ const noticed = new Map();
  * lease. That is not known while the record may still come, or if the key may be among those that were not examined.
  */
 function unrecordedEnd(term, nextBegan, incomplete) {
-  if (nextBegan && Date.now() - nextBegan > RECORDING_MILLIS) return 'lease expired';
+  if (nextBegan && now() - nextBegan > RECORDING_MILLIS) return 'lease expired';
   if (!nextBegan && incomplete) return 'not recorded';
   if (noticed.size > NOTICED_MAX) noticed.clear();
-  if (!noticed.has(term)) noticed.set(term, Date.now());
-  return Date.now() - noticed.get(term) > RECORDING_MILLIS ? 'lease expired' : 'not recorded';
+  if (!noticed.has(term)) noticed.set(term, now());
+  return now() - noticed.get(term) > RECORDING_MILLIS ? 'lease expired' : 'not recorded';
 }
 
 /** The latest first. A leader that died has recorded no end: its term ended before the next one began. */
@@ -33,7 +33,7 @@ function termsOf({ name, history = '', token: present, incomplete, unconfirmed }
       const from = Date.parse(began);
       const isGuess = why === '-' && (token !== present || unconfirmed);
       const isOpen = isGuess && !nextBegan;
-      const to = isOpen ? from : Math.max(from, Date.parse(ended) || nextBegan || Date.now());
+      const to = isOpen ? from : Math.max(from, Date.parse(ended) || nextBegan || now());
       const told = why === '-' ? 'leads' : why.toLowerCase().replace('_', ' ');
       const guess = () =>
         (token === present ? 'unconfirmed' : unrecordedEnd(`${token} ${name}`, nextBegan, incomplete));
@@ -53,7 +53,7 @@ function endOf(term) {
 
 function timeLine(terms) {
   const first = Math.min(...terms.map(({ from }) => from));
-  const last = Math.max(Date.now(), ...terms.map(({ to }) => to));
+  const last = Math.max(now(), ...terms.map(({ to }) => to));
   const share = (millis) => `${(100 * millis) / (last - first)}%`;
   const lanes = new Map();
   for (const term of terms.toReversed()) {

@@ -1,6 +1,6 @@
 // Keeps one stream open, for the place in the address, and shows its views.
 
-import { address, count, countDown, find, host, place, reveal, say } from './elements.js';
+import { address, count, countDown, find, host, place, reveal, say, setClock, visible } from './elements.js';
 import { sections } from './sections.js';
 import { call, Refusal, views } from './stream.js';
 
@@ -24,6 +24,7 @@ let stream;
 let retry;
 let chosenIsNew = false;
 let isFirstView = true;
+let hasFailed = false;
 
 function setState(text, live = false) {
   say('#state', text);
@@ -42,8 +43,14 @@ function show(view, memory) {
   isFirstView = false;
   if (isElsewhere) return location.replace(address({ group: view.home_group }));
   const { node = 'this node', user, groups, revision, total = 0, notice = '', has_leader: hasLeader } = view;
+  setClock(Number(view.now_millis));
+  if (hasFailed) say('#failure', '');
+  hasFailed = false;
   setState(`Live from ${node}${user ? ` as ${user}` : ''}`, true);
-  say('#notice', hasLeader ? notice : `This node knows no Raft leader, so its data may be old. ${notice}`);
+  const { name } = place();
+  const isUnknown = name && !notice && !(view.election ?? view.job ?? view.map);
+  const remark = isUnknown ? `Nothing here has the name "${visible(name)}".` : notice;
+  say('#notice', hasLeader ? remark : `This node knows no Raft leader, so its data may be old. ${remark}`);
   const cut = total > ROWS_MAX ? `The first ${ROWS_MAX} of ${count(total)}. ` : '';
   const others = groups > 1 ? `One of ${groups} groups: the others have their own elections. ` : '';
   const zone = ['elections', 'jobs'].includes(place().section) ? `Time zone: ${ZONE}. ` : '';
@@ -64,12 +71,15 @@ function failed(failure) {
   } else if (failure.needsLogin) {
     if (host === 'command' && sessionStorage.token) say('#failure', failure.message);
     sessionStorage.removeItem('token');
+    // The page still has what the former user was shown.
+    if (!isFirstView) location.reload();
     setState('Not logged in');
     say('#notice', '');
     find('#content').hidden = find('#log-out').hidden = true;
     login.hidden = false;
     login.elements[0].focus();
   } else {
+    hasFailed = true;
     if (failure.isOfStore) showContent();
     setState(failure.isOfStore ? 'Store not available' : 'Not connected');
     say('#notice', failure instanceof Refusal ? failure.message : SILENT[host]);
@@ -97,7 +107,9 @@ async function connect() {
 function navigate() {
   const { section, key, name, group } = place();
   const links = [...document.querySelectorAll('nav a')];
-  if (!links.some(({ dataset }) => dataset.section === section)) return location.replace('#');
+  if (!links.some(({ dataset }) => dataset.section === section)) return location.replace(address({ section: 'elections' }));
+  // An application's login brings its user back to the query of a link, but not to its fragment.
+  if (host === 'application') history.replaceState(null, '', address().replace('#', '?'));
   for (const link of links) {
     link.href = address({ section: link.dataset.section, key: '', name: '' });
     link.ariaCurrent = link.dataset.section === section;
@@ -141,7 +153,9 @@ login.onsubmit = async (event) => {
     say('#failure', failure.message);
   }
 };
-find('#log-out').onclick = () => {
+find('#log-out').onclick = async () => {
+  // A token that the node has not ended expires by itself.
+  if (host === 'node') await call('mandate/logout', {}).catch(() => {});
   sessionStorage.removeItem('token');
   location.reload();
 };
@@ -160,7 +174,7 @@ document.onkeydown = (event) => {
   }
 };
 document.onvisibilitychange = connect;
-window.onhashchange = navigate;
+window.onpopstate = navigate;
 
 setDark(localStorage[THEME] ? localStorage[THEME] === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches);
 setInterval(() => document.body.classList.contains('stale') || countDown(), COUNTDOWN_MILLIS);

@@ -1,6 +1,6 @@
 // The buttons that steer a job, and the questions that come before a step which cannot be taken back.
 
-import { count, element, find, place, say, visible } from './elements.js';
+import { count, duration, element, find, now, place, say, visible } from './elements.js';
 import { time } from './runs.js';
 import { call } from './stream.js';
 
@@ -15,20 +15,13 @@ const DONE = {
 };
 
 const dialog = find('#question');
-/** The rows of the last view. A button outlives the view that made it, so it looks its job up when it is clicked. */
-let latest = new Map();
 let isInFlight = false;
 
-export const idOf = ({ election, name = '' }) => JSON.stringify([election, name]);
 const REPEATS = 'All work is done again, except the committed run or pieces of an exactly-once job.';
 
-const titleOf = ({ election, name }) => visible(name || election);
+const titleOf = ({ election, name }) => (name ? `${visible(name)} of ${visible(election)}` : visible(election));
 const slotOf = ({ election, name = '' }, slot) => ({ election, name: `${name}/${slot}` });
 const when = (slot) => time(Date.parse(slot)).textContent;
-
-export function remember(jobs) {
-  latest = new Map(jobs.map((job) => [idOf(job), job]));
-}
 
 /** The second click of a double click may land on a button that the first has brought up. */
 const single = (act) => (event) => {
@@ -82,10 +75,11 @@ async function continueRequest(job) {
 
 async function runNow(job) {
   if (job.open_request) return continueRequest(job);
-  const { given_up_slot: givenUp, unfinished = [] } = job;
+  const { given_up_slot: givenUp, unfinished = [], last_request_millis: last } = job;
   const left = givenUp ?? unfinished[0]?.slot;
   const agrees = await ask(`Start an extra slot of ${titleOf(job)}?`, 'Start an extra slot',
     'All work is done again for the new slot, including what earlier slots have done.',
+    last && `The last extra run began ${duration(Math.max(0, now() - last))} ago, at ${time(last).textContent}.`,
     left && `The slot of ${when(left)} ${givenUp ? 'was given up' : 'is unfinished'}. To finish it, click the job's`
       + ' name and then Retry: an exactly-once job skips its committed run or pieces.');
   return agrees && send(job, 'RUN', 'Run now');
@@ -105,15 +99,15 @@ async function skip(job) {
 }
 
 async function retry(job, slot) {
-  const agrees = await ask(`Retry the slot of ${when(slot)}?`, 'Retry the slot', REPEATS);
+  const agrees = await ask(`Retry ${titleOf(job)} for the slot of ${when(slot)}?`, 'Retry the slot', REPEATS);
   return agrees && send(slotOf(job, slot), 'RETRY', 'Retry');
 }
 
 async function dismiss(job, slot) {
   const pieces = job.lost?.find((each) => each.slot === slot)?.pieces;
-  const agrees = await ask(`Dismiss the slot of ${when(slot)}?`, 'Dismiss the slot',
-    `What ${titleOf(job)} has not done in this slot stays undone. The slot cannot be retried, and its alerts end.`,
-    pieces && `Its lost pieces (${count(pieces)}) are not run again. The application's log has their names.`);
+  const agrees = await ask(`Dismiss ${titleOf(job)} for the slot of ${when(slot)}?`, 'Dismiss the slot',
+    'What the job has not done in this slot stays undone. The slot cannot be retried, and its alerts end.',
+    pieces && `Its lost pieces (${count(pieces)}) are not run again. The application's log names all of them.`);
   return agrees && send(slotOf(job, slot), 'DISMISS', 'Dismiss');
 }
 
@@ -123,17 +117,16 @@ function button(target, label, act) {
 }
 
 const direct = (target, action, label) => button(target, label, () => send(target, action, label));
-const asking = (job, act) => () => act(latest.get(idOf(job)) ?? job);
 const buttons = (job, ...all) => (job.may_steer ? element('div', {}, ...all.filter(Boolean)) : 'read-only');
 
 export function jobButtons(job) {
   const hasPause = job.paused || job.paused_partitions;
-  return buttons(job, button(job, 'Run now', asking(job, runNow)), !job.paused && direct(job, 'PAUSE', 'Pause'),
-    hasPause && direct(job, 'RESUME', 'Resume'), hasPause && button(job, 'Catch up', asking(job, catchUp)),
-    hasPause && button(job, 'Skip', asking(job, skip)));
+  return buttons(job, button(job, 'Run now', () => runNow(job)), !job.paused && direct(job, 'PAUSE', 'Pause'),
+    hasPause && direct(job, 'RESUME', 'Resume'), hasPause && button(job, 'Catch up', () => catchUp(job)),
+    hasPause && button(job, 'Skip', () => skip(job)));
 }
 
 export function slotButtons(job, slot, mayRetry) {
   return buttons(job, mayRetry && button(slotOf(job, slot), 'Retry', () => retry(job, slot)),
-    button(slotOf(job, slot), 'Dismiss', asking(job, (present) => dismiss(present, slot))));
+    button(slotOf(job, slot), 'Dismiss', () => dismiss(job, slot)));
 }

@@ -41,10 +41,15 @@ export class Refusal extends Error {
 }
 
 export async function call(path, request, group = 0) {
-  const response = await post(path, request, group, AbortSignal.timeout(SILENCE_MILLIS_MAX));
-  const answer = await response.json();
-  if (!response.ok) throw new Refusal(answer.message, response.status);
-  return answer;
+  try {
+    const response = await post(path, request, group, AbortSignal.timeout(SILENCE_MILLIS_MAX));
+    const answer = await response.json();
+    if (!response.ok) throw new Refusal(answer.message, response.status);
+    return answer;
+  } catch (failure) {
+    if (failure instanceof Refusal) throw failure;
+    throw new Error(`the ${host} has not answered, so the request may or may not have taken effect`);
+  }
 }
 
 function viewOf(line, status) {

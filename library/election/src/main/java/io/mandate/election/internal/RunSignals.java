@@ -28,7 +28,7 @@ public abstract class RunSignals {
         default void ends(String piece, boolean isDone) {}
 
         /** The work of a piece that runs at most once has thrown, or was cut off in an earlier attempt. */
-        default void lost() {}
+        default void lost(String piece) {}
     }
 
     /** Returns the signals of a run; empty for a run that no schedule has begun, such as a run that a test has made. */

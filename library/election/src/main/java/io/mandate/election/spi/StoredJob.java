@@ -3,6 +3,7 @@ package io.mandate.election.spi;
 import io.mandate.election.JobProgress;
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.SkippedSlots;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.jobs.rules.JobFamily;
 import io.mandate.election.internal.jobs.rules.PartitionRecords;
@@ -57,6 +58,11 @@ public final class StoredJob {
     /** Returns the {@linkplain io.mandate.election.Jobs#history history} of the whole job. */
     public List<NumberedRun> history() {
         return shown.history();
+    }
+
+    /** Returns the {@linkplain io.mandate.election.Jobs#skipped skipped slots} of the whole job. */
+    public List<SkippedSlots> skipped() {
+        return shown.skipped();
     }
 
     /** Returns the progress of the whole job. */

@@ -51,8 +51,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class WrittenTodayTest {
     private static final String MARK = "-x<mark>";
 
-    /** The line of a job's record that the release skips. */
-    private static final String ADDED_LINE = "form-1\t";
+    /** The lines of a job's record that the release skips. */
+    private static final String ADDED_LINES = "(form-1|skipped-1)\t.*";
 
     @TempDir
     Path today;
@@ -280,7 +280,7 @@ class WrittenTodayTest {
         return shapes(KeyDump.read(fixture.resolve("keys.jsonl")).stream()
                 .filter(key -> read.test(key.key()))
                 .flatMap(key -> Stream.concat(Stream.of(key.key()), key.value().lines()))
-                .filter(line -> !line.startsWith(ADDED_LINE)));
+                .filter(line -> !line.matches(ADDED_LINES)));
     }
 
     /** Only a process on Linux has a mark. */

@@ -263,7 +263,7 @@ class ConsoleTest {
             shop.schedule(Schedule.fixedRate(Duration.ofDays(1))).name("bill").start((term, slot) -> {});
             browser.follow("Jobs");
             browser.await("#job-rows", "bill of shop .* Pause");
-            browser.find("[aria-label='Pause bill']").click();
+            browser.find("[aria-label^='Pause bill of ']").click();
             browser.await("#job-rows", "paused .* Resume");
         }
     }

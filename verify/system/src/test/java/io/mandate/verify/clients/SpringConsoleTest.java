@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
@@ -73,8 +74,11 @@ class SpringConsoleTest {
 
                 browser.driver.manage().deleteAllCookies();
                 browser.await("#notice", "no longer logged in");
-                browser.driver.navigate().refresh();
+                String link = Objects.requireNonNull(browser.driver.getCurrentUrl());
+                browser.driver.get("about:blank");
+                browser.driver.get(link);
                 logIn();
+                browser.await("#election-rows", "billing host-3");
             }
         }
     }
@@ -96,9 +100,9 @@ class SpringConsoleTest {
     }
 
     private void steersTheJob() {
-        browser.find("[aria-label='Pause nightly']").click();
+        browser.find("[aria-label^='Pause nightly of ']").click();
         browser.await("#job-rows", "paused .* Resume");
-        browser.find("[aria-label='Run now nightly']").click();
+        browser.find("[aria-label^='Run now nightly of ']").click();
         browser.find("#agree").click();
         browser.await("#run-rows", "requested host-3 .* succeeded");
         browser.follow("Elections");

@@ -187,10 +187,11 @@ class StoreConsoleTest {
         click("Pause nightly");
         browser.await("#job-rows", "paused .* Resume");
         agreeTo("Run now nightly", "extra slot");
-        eventually(
-                "the requested run has billed",
-                () -> !sql("SELECT count(*) FROM billing_run" + " WHERE slot <> date_trunc('second', slot)")
-                        .equals("0"));
+        browser.follow("nightly");
+        browser.await("#run-rows", "requested \\S+ .* succeeded");
+        assertThat(sql("SELECT count(*) FROM billing_run WHERE slot <> date_trunc('second', slot)"))
+                .as("extra bills")
+                .isEqualTo("0");
         click("Resume nightly");
         browser.await("#job-rows", "waiting .* Pause");
         try (LeaseStore store =
@@ -259,8 +260,8 @@ class StoreConsoleTest {
     }
 
     private void click(String label) {
-        browser.await("[aria-label='" + label + "']:enabled", ".");
-        browser.find("[aria-label='" + label + "']").click();
+        browser.await("[aria-label^='" + label + " of ']:enabled", ".");
+        browser.find("[aria-label^='" + label + " of ']").click();
     }
 
     private void agreeTo(String label, String question) {

@@ -57,7 +57,7 @@ public final class JdbcStoreProvider implements StoreProvider {
             DriverManager.getDriver(address);
         } catch (SQLException none) {
             throw new IllegalArgumentException("no driver accepts the address "
-                    + address.replaceFirst("^([^:]*:[^:]*).*", "$1") + ":…: write it as in " + example()
+                    + address.replaceFirst("(?s)^(\\w*:[\\w+-]*).*", "$1") + ":…: write it as in " + example()
                     + ", and add the driver of the database to the class path (for the command: drivers/)");
         }
         Properties login = login(environment);

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Connects the pure {@link Candidacy} state machine to the outside. It executes the machine's effects by sending
@@ -50,6 +51,7 @@ public final class Candidate implements LeaseListener {
     private final CandidateRequests requests;
     private final TermHistory history;
     private final UserCodeExecutor workers;
+    private final Level termLevel;
     private final Executor callbacks;
     private final TermListener listener;
     private final TermReports reports;
@@ -77,6 +79,7 @@ public final class Candidate implements LeaseListener {
         this.driver = loop.drive(candidacy::on, new CandidacyEvent.Tick(), this::perform);
         this.history = history;
         this.workers = settings.workers();
+        this.termLevel = settings.logLevel();
         this.callbacks = new SerialExecutor(workers);
         this.listener = settings.listener();
         this.reports = new TermReports(settings, loop.scheduler());
@@ -336,11 +339,12 @@ public final class Candidate implements LeaseListener {
         loop.termBegan();
         state = ElectionHealth.State.LEADING;
         try {
-            LOG.info(
-                    "term-began election={} candidate={} token={}",
-                    LogText.word(options.name()),
-                    LogText.word(options.candidate()),
-                    token);
+            LOG.atLevel(termLevel)
+                    .log(
+                            "term-began election={} candidate={} token={}",
+                            LogText.word(options.name()),
+                            LogText.word(options.candidate()),
+                            token);
             history.began(token, options.candidate(), wallTime());
             callbacks.execute(() -> listener.began(begun.term()));
             reports.began(begun.term());
@@ -392,12 +396,13 @@ public final class Candidate implements LeaseListener {
             begun.ended();
         }
         over.failRequest(why);
-        LOG.info(
-                "term-ended election={} candidate={} token={} why={}",
-                LogText.word(options.name()),
-                LogText.word(options.candidate()),
-                over.token(),
-                why);
+        LOG.atLevel(termLevel)
+                .log(
+                        "term-ended election={} candidate={} token={} why={}",
+                        LogText.word(options.name()),
+                        LogText.word(options.candidate()),
+                        over.token(),
+                        why);
         history.ended(over.token(), wallTime(), why);
         reports.ended(over.term(), why);
         try {

@@ -9,6 +9,7 @@ import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreGuarantees;
 import java.time.Duration;
+import org.slf4j.event.Level;
 
 /**
  * Everything that is needed to open a candidate, as collected and validated by an {@code ElectionBuilder}: the store,
@@ -55,5 +56,12 @@ public record ElectionSettings(
         ElectionMonitor.Kind itsKind = PartitionName.of(election).count() > 1 ? ElectionMonitor.Kind.PARTITION : kind;
         return new ElectionSettings(
                 store, session, options.ofJob(election, weight), workers, new TermListener() {}, runtime, itsKind);
+    }
+
+    /**
+     * The level of ordinary events. The key in the name of a lock may be personal data, and each call has its events.
+     */
+    public Level logLevel() {
+        return kind == ElectionMonitor.Kind.LOCK && options.name().contains("/") ? Level.DEBUG : Level.INFO;
     }
 }

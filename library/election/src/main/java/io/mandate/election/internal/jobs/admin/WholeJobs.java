@@ -3,6 +3,7 @@ package io.mandate.election.internal.jobs.admin;
 import io.mandate.election.JobProgress;
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.SkippedSlots;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.jobs.admin.DeployedCount.Found;
@@ -81,6 +82,10 @@ public final class WholeJobs {
 
     public CompletableFuture<List<NumberedRun>> history(String job) {
         return admin.family(job).thenApply(family -> family.shown().history());
+    }
+
+    public CompletableFuture<List<SkippedSlots>> skipped(String job) {
+        return admin.family(job).thenApply(family -> family.shown().skipped());
     }
 
     public CompletableFuture<UnfinishedSlots> unfinished(String job) {

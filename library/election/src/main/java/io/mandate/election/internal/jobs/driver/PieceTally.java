@@ -1,6 +1,8 @@
 package io.mandate.election.internal.jobs.driver;
 
 import io.mandate.election.internal.RunSignals;
+import io.mandate.election.internal.jobs.rules.FailureText;
+import io.mandate.election.internal.jobs.rules.JobPolicy;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.internal.jobs.stored.PieceNotes;
 import io.mandate.election.internal.jobs.stored.PieceNotes.Position;
@@ -31,6 +33,8 @@ final class PieceTally implements RunSignals.PieceLog {
     private final RunNotes notes;
     private final Instant slot;
     private final AtomicInteger lost;
+    private final FailureText.Names failedNames = new FailureText.Names();
+    private final FailureText.Names lostNames = new FailureText.Names();
     private volatile Position position = new Position(0, "", Optional.empty());
     private volatile long longestNanos;
 
@@ -70,6 +74,9 @@ final class PieceTally implements RunSignals.PieceLog {
     public synchronized void ends(String piece, boolean isDone) {
         longestNanos = Math.max(longestNanos, loop.now().nanosSince(Objects.requireNonNull(open.remove(piece))));
         position = positionAfter(position.done() + (isDone ? 1 : 0));
+        if (!isDone) {
+            failedNames.add(piece);
+        }
     }
 
     /** Of pieces that run side by side, the position has the oldest, which is the one that may hang. */
@@ -82,9 +89,19 @@ final class PieceTally implements RunSignals.PieceLog {
     }
 
     @Override
-    public void lost() {
+    public void lost(String piece) {
+        lostNames.add(piece);
         lost.incrementAndGet();
         loop.execute(job.reports::pieceLost);
+    }
+
+    /**
+     * Returns the end of a failure's text, which names the first pieces that this run has lost, and those that have
+     * failed if asked.
+     */
+    String names(boolean withFailed) {
+        JobPolicy policy = job.settings.policy();
+        return (withFailed ? failedNames.text("failed pieces", policy) : "") + lostNames.text("lost pieces", policy);
     }
 
     /** Returns how long the longest piece of this run has taken. */

@@ -8,6 +8,7 @@ import io.mandate.election.internal.jobs.machine.JobsEffect;
 import io.mandate.election.internal.jobs.machine.JobsEvent;
 import io.mandate.election.internal.jobs.rules.FailureText;
 import io.mandate.election.internal.jobs.rules.JobRuns;
+import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.internal.threads.InterruptibleRun;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.trigger.JobTrigger;
@@ -284,12 +285,23 @@ final class ScheduledRun {
             String failure = "interrupted after " + job.settings.timeLimit().orElseThrow();
             return JobRuns.ended(worked, now, JobRun.Result.TIMED_OUT, failure);
         } else if ((drained || signals.hasYielded()) && stopped) {
-            return JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, whyCutOff);
+            return JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, JobRecordText.shortened(whyCutOff));
         } else if (thrown != null) {
-            return JobRuns.ended(worked, now, JobRun.Result.FAILED, FailureText.of(thrown, job.settings.policy()));
+            return JobRuns.ended(
+                    worked,
+                    now,
+                    JobRun.Result.FAILED,
+                    FailureText.of(thrown, job.settings.policy())
+                            + signals.pieces().names(true));
         }
         int lost = signals.pieces().lostInSlot();
         return JobRuns.ended(
-                worked, now, JobRun.Result.SUCCEEDED, lost == 0 ? "" : "lost pieces that run at most once: " + lost);
+                worked,
+                now,
+                JobRun.Result.SUCCEEDED,
+                lost == 0
+                        ? ""
+                        : "lost pieces that run at most once: " + lost
+                                + signals.pieces().names(false));
     }
 }

@@ -12,6 +12,7 @@ import io.mandate.election.internal.HoldUpException;
 import io.mandate.election.internal.SetbackException;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
+import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.internal.jobs.stored.Repeat;
 import io.mandate.election.internal.jobs.stored.Unfinished.Extra;
 import io.mandate.election.internal.jobs.stored.Unfinished.GivenUp;
@@ -92,7 +93,7 @@ public final class Attempts {
      * @param why the guard's refusal, for the job's status
      */
     public JobStep.Note refused(JobRecord job, JobRun run, String why, Instant now) {
-        JobRun cut = JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, why);
+        JobRun cut = JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, JobRecordText.shortened(why));
         return catchesUp
                 ? then(job, cut, now, Optional.of(Retries.afterRefusal(job, run, now)))
                 : cutOff(job, cut, now, false);

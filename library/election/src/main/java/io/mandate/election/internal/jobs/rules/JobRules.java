@@ -264,7 +264,7 @@ public final class JobRules {
         Optional<SkippedSlots> found = new Slots(timetable).between(after, through, kept, reason);
         return found.map(skipped -> new JobStep.Note(
                 job.with(timetable.without(after, skipped.last()))
-                        .with(job.totals().plusSkips(skipped.count())),
+                        .with(job.totals().plus(skipped)),
                 Optional.empty(),
                 found,
                 Optional.empty()));

@@ -32,6 +32,6 @@ public final class JobRuns {
                 run.began(),
                 at,
                 result,
-                JobRecordText.shortened(failure));
+                JobRecordText.shortened(failure, JobRecordText.FAILURE_CHARS_MAX));
     }
 }

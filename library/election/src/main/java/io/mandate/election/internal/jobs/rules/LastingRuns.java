@@ -59,6 +59,7 @@ public record LastingRuns(Attempts attempts, long token) {
                         run.ended(),
                         totals.runs(),
                         totals.failures() - 1,
-                        Math.max(0, totals.skips() - 1)));
+                        Math.max(0, totals.skips() - 1),
+                        totals.skipped()));
     }
 }

@@ -4,6 +4,7 @@ import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.SkippedSlots;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.Times;
@@ -180,5 +181,15 @@ public record PartitionRecords(String job, int count, Map<String, JobRecord> rec
                         || !each.run().failure().isEmpty())
                 .limit(RUNS_SHOWN_MAX);
         return Stream.concat(all.stream().limit(RUNS_SHOWN_MAX), failures).toList();
+    }
+
+    /** Returns the last ranges of slots that some partition has skipped, the latest first. */
+    public List<SkippedSlots> skipped() {
+        return records.values().stream()
+                .flatMap(each -> each.totals().skipped().stream())
+                .distinct()
+                .sorted(Comparator.comparing(SkippedSlots::last).reversed())
+                .limit(JobRecord.Totals.SKIPPED_MAX)
+                .toList();
     }
 }

@@ -184,6 +184,8 @@ public final class Steering {
                         progress.next().stream(),
                         ScheduleText.slotsOf(schedule).map(slots -> slots.apply(last)).stream())
                 .min(Instant::compareTo);
-        return job.with(job.control().withPauses(pauses)).with(progress.withNext(next));
+        return job.with(job.control().withPauses(pauses))
+                .with(progress.withNext(next))
+                .with(job.totals().withoutSkippedAfter(last));
     }
 }

@@ -3,9 +3,11 @@ package io.mandate.election.internal.jobs.stored;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.SkippedSlots;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.shared.JobForm;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -92,6 +94,7 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
      * The counts and the history of the job's runs: see {@link JobStatus}.
      *
      * @param earlier the runs before the last one that {@link RunHistory} has kept, the latest first
+     * @param skipped the last ranges of slots that have had no run, the latest first
      */
     public record Totals(
             Optional<JobRun> last,
@@ -99,11 +102,15 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
             Optional<Instant> lastSuccess,
             long runs,
             long failures,
-            long skips) {
-        public static final Totals NONE = new Totals(Optional.empty(), List.of(), Optional.empty(), 0, 0, 0);
+            long skips,
+            List<SkippedSlots> skipped) {
+        public static final Totals NONE = new Totals(Optional.empty(), List.of(), Optional.empty(), 0, 0, 0, List.of());
+
+        public static final int SKIPPED_MAX = 10;
 
         public Totals {
             earlier = List.copyOf(earlier);
+            skipped = List.copyOf(skipped);
         }
 
         /** Returns the last run, and then the earlier ones. */
@@ -125,15 +132,57 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
                     succeeded ? ended.ended() : lastSuccess,
                     runs + 1,
                     succeeded ? failures : failures + 1,
-                    skips);
+                    skips,
+                    skipped);
         }
 
         public Totals withRuns(Optional<JobRun> newLast, List<NumberedRun> newEarlier) {
-            return new Totals(newLast, newEarlier, lastSuccess, runs, failures, skips);
+            return new Totals(newLast, newEarlier, lastSuccess, runs, failures, skips, skipped);
         }
 
         public Totals plusSkips(long count) {
-            return new Totals(last, earlier, lastSuccess, runs, failures, skips + count);
+            return new Totals(last, earlier, lastSuccess, runs, failures, skips + count, skipped);
+        }
+
+        /** Counts and keeps slots that have had no run. A pause is counted in batches, which become one range. */
+        public Totals plus(SkippedSlots slots) {
+            List<SkippedSlots> kept = new ArrayList<>(skipped);
+            SkippedSlots range = slots;
+            if (!kept.isEmpty() && continues(kept.getFirst(), slots)) {
+                SkippedSlots before = kept.removeFirst();
+                range = new SkippedSlots(before.first(), slots.last(), before.count() + slots.count(), slots.reason());
+            }
+            kept.addFirst(range);
+            return new Totals(
+                    last,
+                    earlier,
+                    lastSuccess,
+                    runs,
+                    failures,
+                    skips + slots.count(),
+                    kept.subList(0, Math.min(kept.size(), SKIPPED_MAX)));
+        }
+
+        private boolean continues(SkippedSlots before, SkippedSlots slots) {
+            return before.reason() == slots.reason()
+                    && before.last().isBefore(slots.first())
+                    && history().stream()
+                            .map(NumberedRun::run)
+                            .noneMatch(run -> !run.requested() && run.slot().isAfter(before.last()));
+        }
+
+        /** Forgets the skipped slots after a time, which have become due again. */
+        public Totals withoutSkippedAfter(Instant time) {
+            return new Totals(
+                    last,
+                    earlier,
+                    lastSuccess,
+                    runs,
+                    failures,
+                    skips,
+                    skipped.stream()
+                            .filter(range -> !range.first().isAfter(time))
+                            .toList());
         }
     }
 

@@ -2,6 +2,7 @@ package io.mandate.election.internal.jobs.stored;
 
 import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
+import io.mandate.election.SkippedSlots;
 import io.mandate.election.internal.jobs.stored.Control.Pause;
 import io.mandate.election.internal.jobs.stored.JobRecord.Holder;
 import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
@@ -42,26 +43,39 @@ public final class JobRecordText {
     private static final String HAND_OVERS = "hand-overs-1";
 
     private static final String FORM = "form-1";
+    private static final String SKIPPED = "skipped-1";
     private static final String ABSENT = "-";
     private static final int SHOWN_CHARS_MAX = 60;
 
-    /** The maximum length of a failure's text or of a schedule's description. */
+    /** The maximum length of a message or of a schedule's description. */
     public static final int TEXT_CHARS_MAX = 300;
+
+    /** The maximum length of a failure's text, with its cause and the names of pieces. */
+    public static final int FAILURE_CHARS_MAX = 1_000;
 
     private JobRecordText() {}
 
     /** As {@link #field}, but a text that is cut ends in an ellipsis. */
     public static String shortened(String text) {
-        return text.codePointCount(0, text.length()) <= TEXT_CHARS_MAX
-                ? field(text)
-                : field(text.substring(0, text.offsetByCodePoints(0, TEXT_CHARS_MAX - 1))) + "…";
+        return shortened(text, TEXT_CHARS_MAX);
+    }
+
+    /** As {@link #shortened(String)}, with another limit. */
+    public static String shortened(String text, int charsMax) {
+        return text.codePointCount(0, text.length()) <= charsMax
+                ? field(text, charsMax)
+                : field(text, charsMax - 1) + "…";
     }
 
     /** Truncates a text to fit a field, and replaces control characters and lone surrogates with spaces. */
     public static String field(String text) {
+        return field(text, TEXT_CHARS_MAX);
+    }
+
+    private static String field(String text, int charsMax) {
         StringBuilder field = new StringBuilder();
         text.codePoints()
-                .limit(TEXT_CHARS_MAX)
+                .limit(charsMax)
                 .map(each ->
                         Character.isISOControl(each) || Character.getType(each) == Character.SURROGATE ? ' ' : each)
                 .forEach(field::appendCodePoint);
@@ -96,6 +110,7 @@ public final class JobRecordText {
         if (!totals.earlier().isEmpty()) {
             line(text, HISTORY, RunHistoryText.write(totals.earlier()));
         }
+        list(text, SKIPPED, totals.skipped(), it -> Stream.of(it.first(), it.last(), it.count(), it.reason()));
         line(text, "totals", totals.lastSuccess(), totals.runs(), totals.failures(), totals.skips());
         return text.toString();
     }
@@ -226,7 +241,10 @@ public final class JobRecordText {
                         totals.optionalTime(),
                         totals.number(),
                         totals.number(),
-                        totals.number()),
+                        totals.number(),
+                        line.apply(SKIPPED)
+                                .map(all -> all.list(Fields::skipped))
+                                .orElse(List.of())),
                 unfinished(line));
     }
 
@@ -326,6 +344,10 @@ public final class JobRecordText {
                 throw new IllegalArgumentException("a pause follows one without an end");
             }
             return pause;
+        }
+
+        SkippedSlots skipped() {
+            return new SkippedSlots(time(), time(), number(), SkippedSlots.Reason.valueOf(text()));
         }
 
         Stretch stretch() {

@@ -57,7 +57,11 @@ record NextSlot(
     JobStep.Note of(JobRecord job) {
         Progress progress = job.progress();
         Optional<Instant> resumed = job.control().resumed();
-        if (progress.repeat().isPresent() && resumed.isEmpty() && !beginsAnew) {
+        if (progress.repeat()
+                        .filter(repeat -> repeat.slot().isAfter(ranElsewhere))
+                        .isPresent()
+                && resumed.isEmpty()
+                && !beginsAnew) {
             return JobStep.Note.of(job);
         }
         Instant oldest = taken.minus(lateTolerance);
@@ -81,16 +85,14 @@ record NextSlot(
             next = after(from, from, from);
         }
         SkippedSlots.Reason reason = resumed.isPresent() ? SkippedSlots.Reason.PAUSED : SkippedSlots.Reason.MISSED;
+        Optional<SkippedSlots> skipped =
+                passed == 0 ? Optional.empty() : Optional.of(new SkippedSlots(first, last, passed, reason));
         JobRecord planned = job.with(job.control().withPauses(List.of()))
                 .with(settled(progress, floor, next)
                         .withRepeat(Optional.empty())
                         .withNext(Optional.of(next)))
-                .with(job.totals().plusSkips(passed));
-        return new JobStep.Note(
-                planned,
-                Optional.empty(),
-                passed == 0 ? Optional.empty() : Optional.of(new SkippedSlots(first, last, passed, reason)),
-                Optional.empty());
+                .with(skipped.map(job.totals()::plus).orElse(job.totals()));
+        return new JobStep.Note(planned, Optional.empty(), skipped, Optional.empty());
     }
 
     /**

@@ -4,8 +4,10 @@ import io.mandate.console.store.Refusal;
 import io.mandate.console.view.Fields;
 import java.net.URI;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,12 +15,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param uri the request's URI as the application sees it, after it has applied the forwarded headers that it trusts
  * @param csrf supplies the header name and the token that Spring Security expects of an action, if any; may block
+ * @param isOpenOnLoopback whether the request has arrived on loopback, and without a login; may block
  */
 record Exchange(
         URI uri,
         Function<String, @Nullable String> headers,
         Function<String, @Nullable String> parameters,
-        Supplier<Fields> csrf) {
+        Supplier<Fields> csrf,
+        BooleanSupplier isOpenOnLoopback) {
+    /** Hosts that no foreign name server can point at this machine. */
+    private static final Pattern LITERAL_HOST = Pattern.compile("(?i)(localhost|[\\d.]+|\\[[\\p{XDigit}:.]+])(:\\d+)?");
 
     String parameter(String name) {
         return Objects.requireNonNullElse(parameters.apply(name), "");
@@ -39,6 +45,14 @@ record Exchange(
                     "the request is from a page of another origin: open the console itself. Behind a proxy, pass the"
                             + " Host header on with its port ($http_host in nginx), or set"
                             + " server.forward-headers-strategy");
+        }
+        // A page can point its own name at this machine (DNS rebinding), but only over plain HTTP, where that header is
+        // missing.
+        String host = Objects.requireNonNullElse(headers.apply("Host"), "localhost");
+        if (site == null && !LITERAL_HOST.matcher(host).matches() && isOpenOnLoopback.getAsBoolean()) {
+            throw new Refusal(
+                    Refusal.FORBIDDEN,
+                    "on loopback and without a login, the console obeys no host name, which any page could have pointed here: open it at localhost or by HTTPS, or require a login");
         }
     }
 

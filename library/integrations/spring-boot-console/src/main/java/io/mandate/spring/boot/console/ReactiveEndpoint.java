@@ -1,6 +1,9 @@
 package io.mandate.spring.boot.console;
 
 import io.mandate.console.view.Fields;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -16,6 +19,7 @@ import org.springframework.util.MimeTypeUtils;
 import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.ContextView;
 
 /** The console as an actuator endpoint of a WebFlux application. */
 @WebEndpoint(id = ApplicationConsole.ID, defaultAccess = Access.READ_ONLY)
@@ -47,7 +51,7 @@ class ReactiveEndpoint {
     private static Mono<WebEndpointResponse<Void>> serve(Function<Exchange, Answer> handler) {
         return Mono.deferContextual(context -> {
                     ServerWebExchange present = context.get(ServerWebExchange.class);
-                    return write(handler.apply(exchange(present)), present.getResponse());
+                    return write(handler.apply(exchange(present, context)), present.getResponse());
                 })
                 .subscribeOn(Schedulers.boundedElastic());
     }
@@ -61,13 +65,18 @@ class ReactiveEndpoint {
                 .thenReturn(new WebEndpointResponse<>(answer.status()));
     }
 
-    private static Exchange exchange(ServerWebExchange present) {
+    private static Exchange exchange(ServerWebExchange present, ContextView context) {
         ServerHttpRequest request = present.getRequest();
         return new Exchange(
                 request.getURI(),
                 request.getHeaders()::getFirst,
                 request.getQueryParams()::getFirst,
-                () -> csrf(present.getAttribute("org.springframework.security.web.server.csrf.CsrfToken")));
+                () -> csrf(present.getAttribute("org.springframework.security.web.server.csrf.CsrfToken")),
+                () -> Optional.ofNullable(request.getLocalAddress())
+                                .map(InetSocketAddress::getAddress)
+                                .filter(InetAddress::isLoopbackAddress)
+                                .isPresent()
+                        && present.getPrincipal().contextWrite(context).block() == null);
     }
 
     /**

@@ -66,7 +66,12 @@ class ServletEndpoint {
                 new ServletServerHttpRequest(request).getURI(),
                 request::getHeader,
                 request::getParameter,
-                () -> csrf(request.getAttribute("org.springframework.security.web.csrf.CsrfToken")));
+                () -> csrf(request.getAttribute("org.springframework.security.web.csrf.CsrfToken")),
+                () -> request.getUserPrincipal() == null && isLoopback(request.getLocalAddr()));
+    }
+
+    private static boolean isLoopback(@Nullable String address) {
+        return address != null && (address.startsWith("127.") || address.matches("\\[?[0:]+1]?"));
     }
 
     /**

@@ -12,7 +12,9 @@ import io.mandate.election.Schedule;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.testkit.SimulatedStore;
+import java.io.IOException;
 import java.net.CookieManager;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,6 +38,11 @@ import org.springframework.http.codec.json.Jackson2JsonDecoder;
 import org.springframework.http.codec.json.Jackson2JsonEncoder;
 import org.springframework.http.converter.HttpMessageConverter;
 import org.springframework.http.converter.json.MappingJackson2HttpMessageConverter;
+import org.springframework.security.config.Customizer;
+import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.config.web.server.ServerHttpSecurity;
+import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.server.SecurityWebFilterChain;
 import org.springframework.web.reactive.config.WebFluxConfigurer;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
@@ -156,6 +163,47 @@ class ApplicationConsoleTest {
 
     private String awaitJob() {
         return eventually("the job is shown", () -> send(request(JOBS)), view -> view.contains("'name':'bill'"));
+    }
+
+    /** Java's HTTP client lets nobody set the Host header. */
+    private String viewAt(String host, String headers) throws IOException {
+        URI address = URI.create(page + JOBS);
+        try (Socket socket = new Socket(address.getHost(), address.getPort())) {
+            String request =
+                    "GET " + address.getPath() + JOBS + " HTTP/1.0\r\nHost: " + host + "\r\n" + headers + "\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"servlet", "reactive"})
+    void onLoopbackAHostNameNeedsALoginOrHttps(String stack) throws Exception {
+        application.sources(stack.equals("servlet") ? OpenServlet.class : OpenReactive.class);
+        try (var _ = start(stack, "/actuator/mandateconsole", EXPOSED)) {
+            awaitJob();
+            assertThat(viewAt("rebound.example", "X-Forwarded-For: 192.0.2.1\r\n"))
+                    .contains(" 403", "obeys no host name");
+            assertThat(viewAt("localhost:8080", "")).contains("bill");
+            assertThat(viewAt("shop.example", "Sec-Fetch-Site: same-origin\r\n"))
+                    .contains("bill");
+            assertThat(viewAt("shop.example", "Authorization: Basic dXNlcjpwdw==\r\n"))
+                    .contains("bill");
+        }
+    }
+
+    static class OpenServlet {
+        @Bean
+        SecurityFilterChain open(HttpSecurity http) throws Exception {
+            return http.httpBasic(Customizer.withDefaults()).build();
+        }
+    }
+
+    static class OpenReactive {
+        @Bean
+        SecurityWebFilterChain open(ServerHttpSecurity http) {
+            return http.httpBasic(Customizer.withDefaults()).build();
+        }
     }
 
     private static boolean isPaused(ConfigurableApplicationContext context) {
