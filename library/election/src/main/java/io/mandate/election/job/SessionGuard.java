@@ -272,7 +272,10 @@ SessionFence.lackOfTables(dataSource.unwatched()::getConnection, settings, creat
                 : GuardedSessions.enterUntilUnlock(term, new SessionOptions(settings, logins, observer), mayBeExtended);
     }
 
-    private ThreadScope enter(Term term, boolean isWithinLock) {
+    /** Ends {@link #enterUntilUnlock} for this thread alone, which goes on to other work although the lock is kept. */
+public static void leaveLock(Term term) { GuardedSessions.leave(term); }
+
+private ThreadScope enter(Term term, boolean isWithinLock) {
         return JobRunner.isRunning()
                 ? ThreadScope.NONE
                 : GuardedSessions.enter(term, new SessionOptions(settings, logins, observer), isWithinLock);

@@ -25,17 +25,17 @@ public final class LockGuard {
      * Creates a guard.
      *
      * @param settings gives the settings for a data source, without a resource
-     * @param hasTransaction whether the framework has begun a transaction on the calling thread
+     * @param ormOnlyReads whether the calling thread has an ORM's session but no transaction, as with open-in-view
      * @param proxyType the framework's interface for the proxies of connections, whose only own method returns the
      *     connection behind the proxy
      */
     public LockGuard(
             Function<DataSource, JdbcGuardBuilder> settings,
             boolean createsTables,
-            BooleanSupplier hasTransaction,
+            BooleanSupplier ormOnlyReads,
             Class<? extends Connection> proxyType) {
         this.locks = new GuardedLocks(
-                source -> settings.apply(source).resource("locks").options(), createsTables, hasTransaction);
+                source -> settings.apply(source).resource("locks").options(), createsTables, ormOnlyReads);
         this.proxyType = proxyType;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.util.concurrent.Callable;
 import io.mandate.election.internal.Proxies;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.job.Unguarded;
@@ -111,7 +112,7 @@ class GuardCoverageTest {
     }
 
     @Test
-    void aLockThatARequestKeepsLeavesItsThreadWithIt() {
+    void aLockThatARequestKeepsLeavesItsThreadWithIt() throws Exception {
         LockProvider provider =
                 instances.start("", Database.class, LocksInCode.class).getBean(LockProvider.class);
         List<Runnable> atEnd = new ArrayList<>();
@@ -121,10 +122,10 @@ class GuardCoverageTest {
         RequestContextHolder.resetRequestAttributes();
         assertThat(SessionGuard.isActive()).isTrue();
 
-        atEnd.forEach(Runnable::run);
+        Callable<Boolean> task = SessionGuard.handOver(SessionGuard::isActive);
+atEnd.forEach(Runnable::run);
 
-        assertThat(SessionGuard.isActive()).isFalse();
-        kept.unlock();
+        assertThat(SessionGuard.isActive()).isFalse(); assertThat(task.call()).isTrue(); kept.unlock();
     }
 
     @Test

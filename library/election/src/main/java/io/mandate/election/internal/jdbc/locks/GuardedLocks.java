@@ -42,11 +42,10 @@ public final class GuardedLocks {
 
     private final Function<DataSource, JdbcGuardOptions> settings;
     private final boolean createsTables;
-    private final BooleanSupplier hasTransaction;
+    private final BooleanSupplier ormOnlyReads;
 
     public GuardedLocks(
-            Function<DataSource, JdbcGuardOptions> settings, boolean createsTables, BooleanSupplier hasTransaction) {
-        this.hasTransaction = hasTransaction;
+            Function<DataSource, JdbcGuardOptions> settings, boolean createsTables, BooleanSupplier ormOnlyReads) { this.ormOnlyReads = ormOnlyReads;
         this.settings = settings;
         this.createsTables = createsTables;
     }
@@ -59,10 +58,7 @@ public final class GuardedLocks {
         return settings.apply(source);
     }
 
-    /** Whether the framework has begun a transaction on this thread, and so keeps its locks until that ends. */
-    boolean isManaged() {
-        return hasTransaction.getAsBoolean();
-    }
+boolean ormOnlyReads() { return ormOnlyReads.getAsBoolean(); }
 
     List<Term> ofThread() {
         RunContext context = RunContext.current();
@@ -129,7 +125,7 @@ public final class GuardedLocks {
         }
         SqlName named = settingsOf(source).schema();
         SqlName schema = named != null || home == null ? named : new SqlName(home, true);
-        try (Connection spare = SpareConnections.beside(source, () -> SpareConnections.roleOf(connection))) {
+        try (Connection spare = SpareConnections.ifBeside(SpareConnections.beside(source, () -> SpareConnections.roleOf(connection)), connection)) {
             new TableCreation(spare == null ? source : lending(spare, source), new GuardSchema(schema)).run();
             return true;
         } catch (SQLException failure) {

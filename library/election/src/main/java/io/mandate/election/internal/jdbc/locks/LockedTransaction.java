@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The fences of the locks under which one transaction has worked. Confined to the transaction's thread.
  *
  * <p>Nobody knows at the first statement whether a transaction will write, so it passes the fences unless it is
- * declared read-only, cannot, or is not the framework's and so may stay open long after the lock. In these cases it
+ * declared read-only, cannot, or only serves the reads of an ORM. In these cases it
  * passes them before its first write.
  */
 final class LockedTransaction {
@@ -78,7 +78,7 @@ final class LockedTransaction {
             return;
         }
         boolean writes = !SqlText.onlyReads(sql, real);
-        if (writes || !(isReadOnly || isOutOfReach || !locks.isManaged())) {
+        if (writes || !(isReadOnly || isOutOfReach)) {
             passDue(writes);
         }
     }

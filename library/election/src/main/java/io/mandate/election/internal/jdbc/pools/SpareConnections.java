@@ -3,6 +3,7 @@ package io.mandate.election.internal.jdbc.pools;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.get;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.unwrapped;
 
+import java.util.Objects;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.GuardLog;
 import io.mandate.election.internal.jdbc.sql.Sql;
@@ -53,7 +54,16 @@ public final class SpareConnections {
         return open(source, role, true);
     }
 
-    private static @Nullable Connection open(DataSource source, Role role, boolean always) {
+    /** Returns a spare connection if it has the address of another, and else closes it: a wrapper may route past the pool that it unwraps to. */
+public static @Nullable Connection ifBeside(@Nullable Connection spare, Connection other) throws SQLException {
+boolean isSame = false;
+try {
+isSame = spare != null && Objects.equals(spare.getMetaData().getURL(), other.getMetaData().getURL());
+return isSame ? spare : null;
+} finally { if (spare != null && !isSame) { spare.close(); } }
+}
+
+private static @Nullable Connection open(DataSource source, Role role, boolean always) {
         try {
             Connection spare = logIn(source, always);
             return spare == null ? null : prepared(spare, role);

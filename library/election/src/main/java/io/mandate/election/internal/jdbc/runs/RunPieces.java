@@ -126,16 +126,16 @@ public final class RunPieces {
         // The threads would share a lock of the caller, which would then exclude none of them.
         boolean isUnderLock = RunContext.current().terms().nested().stream()
                 .anyMatch(term -> TermAccess.stateOf(term).isOfLock());
-        if (parallelism > 1 && all.size() > 1 && !isUnderLock) {
+        Optional<String> place = parallelism > 1 && all.size() > 1 && !isUnderLock ? units.place() : Optional.empty();
+if (place.isPresent()) {
             JobTenant own = tenant.get();
             PieceThreads threads = new PieceThreads(fence);
             // The first transaction of a term takes all lanes over, which the threads would otherwise do against each
             // other.
             stopIfHopeless(() -> units.isDone(idOf("piece", all.firstEntry().getKey())));
-            Optional<String> place = units.place();
             threads.run(Math.min(parallelism, all.size()), ofThread -> {
                 RunUnits its = new RunUnits(ofThread, units.inNewTransaction());
-                if (own.equals(tenant.get()) && place.isPresent() && place.equals(its.place())) {
+                if (own.equals(tenant.get()) && place.equals(its.place())) {
                     runAll(its, open, threads::hasFailed);
                 }
             });

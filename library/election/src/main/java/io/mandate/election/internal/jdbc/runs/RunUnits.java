@@ -1,5 +1,8 @@
 package io.mandate.election.internal.jdbc.runs;
 
+import java.sql.SQLException;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
@@ -54,12 +57,14 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
         return hasChanged.get();
     }
 
-    /** Returns the database, schema and login of this thread's transactions; empty if it gets none. */
+    /**
+ * Returns the database, schema and login of this thread's transactions. It is empty if the thread gets none, and if a setting of the session may choose its rows.
+ */
     Optional<String> place() {
         AtomicReference<@Nullable String> place = new AtomicReference<>();
         try {
             RunThread.unwatched(() -> {
-                inNewTransaction.run(connection -> place.set(String.join(
+                inNewTransaction.run(connection -> place.set(hasRowSecurity(connection) ? null : String.join(
                         " ",
                         MySqlSession.url(connection),
                         connection.getCatalog(),
@@ -73,7 +78,11 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
         }
     }
 
-    private void inUnit(UnitWork work) throws Exception {
+    private static boolean hasRowSecurity(Connection connection) throws SQLException {
+return Dialect.of(connection) == Dialect.POSTGRESQL && Sql.of("SELECT count(*) FROM pg_catalog.pg_policy").number(connection) > 0;
+}
+
+private void inUnit(UnitWork work) throws Exception {
         Runnable endOfUse =
                 fence.turn.use(fence.inPieces ? RunTurn.Use.PIECE : RunTurn.Use.SLOT, this::endPredecessors);
         AtomicBoolean hasConnection = new AtomicBoolean();

@@ -173,8 +173,7 @@ final class MarkedSession {
 
     /** Hides the mark from successors. This takes a second connection, because the marked session is in use. */
     void retire(Logins logins) {
-        Connection spare = SpareConnections.besideExhausted(source, () -> "none");
-        try (Connection second = spare == null ? more.open() : spare) {
+        try (Connection second = second()) {
             try {
                 fence.retire(second, mark);
             } catch (SQLException denied) {
@@ -195,7 +194,12 @@ final class MarkedSession {
         }
     }
 
-    /** Logs only at DEBUG, because the job has seen the failure too if it concerns the job's work. */
+    private Connection second() throws SQLException {
+Connection spare = SpareConnections.ifBeside(SpareConnections.besideExhausted(source, () -> "none"), physical);
+return spare == null ? more.open() : spare;
+}
+
+/** Logs only at DEBUG, because the job has seen the failure too if it concerns the job's work. */
     private static void logFailure(Exception failure) {
         LOG.debug("marked-session-discarded cause=\"{}\"", LogText.escaped(SqlFailures.summary(failure)));
     }

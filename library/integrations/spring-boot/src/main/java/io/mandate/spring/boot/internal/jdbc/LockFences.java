@@ -1,5 +1,7 @@
 package io.mandate.spring.boot.internal.jdbc;
 
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.ResourceHolder;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
@@ -41,14 +43,18 @@ public final class LockFences {
         this.guard = new LockGuard(
                 settings,
                 createsTables,
-                TransactionSynchronizationManager::isActualTransactionActive,
+                LockFences::ormOnlyReads,
                 ConnectionProxy.class);
         this.leftOut = leftOut;
         this.entities = entities;
         this.preparation = preparation;
     }
 
-    /** Makes the guard see all connections from now on. */
+    private static boolean ormOnlyReads() {
+return !TransactionSynchronizationManager.isActualTransactionActive() && TransactionSynchronizationManager.getResourceMap().values().stream().anyMatch(resource -> resource instanceof ResourceHolder && !(resource instanceof ConnectionHolder));
+}
+
+/** Makes the guard see all connections from now on. */
     public void use() {
         isUsed = true;
     }

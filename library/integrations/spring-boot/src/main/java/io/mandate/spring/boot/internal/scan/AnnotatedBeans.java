@@ -142,9 +142,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 : Map.of();
     }
 
-    private static boolean isCandidate(Class<?> type) {
-        return !SpringClasses.include(type) && AnnotationUtils.isCandidateClass(type, LeaderOnly.class);
-    }
+private static boolean isCandidate(Class<?> type) { return AnnotationUtils.isCandidateClass(type, LeaderOnly.class); }
 
     private void add(String name, Class<?> type) {
         LeaderOnly ofBean = beans.findAnnotationOnBean(name, LeaderOnly.class, false);

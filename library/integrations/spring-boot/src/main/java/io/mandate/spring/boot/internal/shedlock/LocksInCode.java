@@ -56,7 +56,7 @@ public final class LocksInCode implements BeanPostProcessor, DisposableBean {
         ThreadScope guarded =
                 beans.getBean(SessionGuards.class).guard().enterUntilUnlock(term, LocksInCode::isOfExecutor);
         if (HAS_WEB) {
-            Requests.atEnd(term, guarded);
+            Requests.leaveAtEnd(term);
         }
         return () -> {
             guarded.close();
@@ -70,11 +70,11 @@ public final class LocksInCode implements BeanPostProcessor, DisposableBean {
 
     /** Apart, because the application may lack Spring's web classes. */
     private static final class Requests {
-        static void atEnd(Term term, ThreadScope guarded) {
+        static void leaveAtEnd(Term term) {
             RequestAttributes request = RequestContextHolder.getRequestAttributes();
             if (request != null) {
                 request.registerDestructionCallback(
-                        "mandate-lock/" + term.election(), guarded::close, RequestAttributes.SCOPE_REQUEST);
+                        "mandate-lock/" + term.election() + "/" + term.token(), () -> SessionGuard.leaveLock(term), RequestAttributes.SCOPE_REQUEST);
             }
         }
     }
