@@ -1,5 +1,7 @@
 package io.mandate.server.etcd.call;
 
+import io.mandate.keyspace.api.HistoryPage;
+import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
@@ -53,7 +55,9 @@ public final class OldHistory {
     private CompletableFuture<?> compact() {
         Keyspace keyspace = replica.keyspace();
         long latest = keyspace.revision();
-        long revision = latest - (latest - keyspace.compactedRevision()) / 2;
+        // A restored store has leapt over many revisions, which hold nothing.
+long first = keyspace.history(keyspace.compactedRevision() + 1, KeyRange.ALL, 1) instanceof HistoryPage.Events page ? Math.min(latest, page.nextRevision() - 1) : keyspace.compactedRevision();
+long revision = latest - (latest - first) / 2;
         return replica.propose(Request.of(new Command.Compact(revision))).thenAccept(outcome -> {
             if (!(outcome instanceof Outcome.Refused)) {
                 LOG.info("auto-compaction revision={} cause=\"the store is full\"", revision);

@@ -40,6 +40,7 @@ final class KeyspaceMachine {
     private final List<StateMachineListener> listeners = new CopyOnWriteArrayList<>();
     private final ApplyMeters meters = new ApplyMeters();
     private volatile Keyspace keyspace;
+    private long seenCompaction = -1;
 
     /** What was applied in {@link #term} and not published yet. */
     private List<Applied> applied = new ArrayList<>();
@@ -186,7 +187,14 @@ final class KeyspaceMachine {
         }
     }
 
-    /** Removes some superseded history; returns whether there is more. */
+    /** Whether a compaction was applied since the last call. */
+boolean hasJustCompacted() {
+long before = seenCompaction;
+seenCompaction = keyspace.compactedRevision();
+return seenCompaction != before;
+}
+
+/** Removes some superseded history; returns whether there is more. */
     boolean trim() {
         return keyspace.trim(TRIM_STEPS);
     }

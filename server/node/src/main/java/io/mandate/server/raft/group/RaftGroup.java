@@ -314,7 +314,10 @@ public final class RaftGroup {
         return queue.pending() > 0 && leader.leader() != NO_LEADER;
     }
 
-    /** Removes superseded history; returns whether there is more. */
+    /** Whether a compaction was applied since the last call. */
+public boolean hasJustCompacted() { return machine.hasJustCompacted(); }
+
+/** Removes superseded history; returns whether there is more. */
     public boolean trim() {
         return machine.trim();
     }

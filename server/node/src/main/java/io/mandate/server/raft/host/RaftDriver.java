@@ -352,8 +352,9 @@ public final class RaftDriver {
             writes.write(opened, steps);
             steps.forEach(step -> step.group().proceed(step.ready()));
         }
-        scheduleNext(nowNanos);
-        if (drained != null && groups.stream().noneMatch(RaftGroup::expectsOutcomes)) {
+        // Writes of a full store wait for this.
+for (RaftGroup group : groups) { if (group.hasJustCompacted()) { loop.execute(() -> tasks.handle(() -> trim(group))); } }
+scheduleNext(nowNanos); if (drained != null && groups.stream().noneMatch(RaftGroup::expectsOutcomes)) {
             drained.complete(null);
         }
     }
