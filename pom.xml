@@ -51,6 +51,7 @@
     <module>verify/fixtures/shedlock</module>
     <module>library/integrations/spring-integration</module>
     <module>library/integrations/spring-boot</module>
+    <module>library/outbox</module>
     <module>library/integrations/spring-boot-console</module>
     <module>library/integrations/spring-boot-test</module>
     <module>verify/compat/spring-boot-4</module>
@@ -65,6 +66,7 @@
     <module>verify/system/nemesis</module>
     <module>verify/bank</module>
     <module>verify/jobs</module>
+    <module>verify/outbox</module>
     <module>verify/stack</module>
     <module>verify/programs</module>
     <module>verify/fuzz</module>

@@ -77,6 +77,11 @@
       </dependency>
       <dependency>
         <groupId>io.mandate</groupId>
+        <artifactId>mandate-outbox</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
         <artifactId>mandate-spring-integration</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -83,3 +83,16 @@ groups:
         expr: sum by (job, name) (increase(mandate_client_terms_ended_seconds_count{reason!="resigned"}[15m])) > 0
         annotations:
           summary: A term of {{ $labels.name }} has ended without a hand-over.
+  - name: mandate-outbox
+    rules:
+      # Each instance reports the whole table. The five minutes bridge a restart.
+      - alert: MandateOutboxHasDeadMessages
+        expr: max by (job) (max_over_time(mandate_outbox_dead[5m])) > 0
+        annotations:
+          summary: Messages of the outbox have failed for good. Retry or discard them in the console.
+      - alert: MandateOutboxIsBehind
+        expr: max by (job) (max_over_time(mandate_outbox_oldest_seconds[5m])) > 900
+        annotations:
+          summary: >-
+            A message has waited for over 15 minutes. The console shows its handler. Check that handler's service, and
+            that an instance has the handler and can read the message.

@@ -108,6 +108,11 @@
       <artifactId>mandate-spring-boot-starter-console</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-outbox</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- What the snippets and the addresses of the pages need besides. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

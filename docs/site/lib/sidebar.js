@@ -8,7 +8,7 @@ const SECTIONS = [
         paths: [
             'README.md',
             ...start('spring-job'),
-            ...library('choosing', 'existing-jobs', 'guarded-jobs', 'schedules', 'spring/boot', 'other-frameworks'),
+            ...library('choosing', 'existing-jobs', 'guarded-jobs', 'outbox', 'schedules', 'spring/boot', 'other-frameworks'),
         ],
     },
     {

@@ -232,3 +232,20 @@ tests:
       - expr: *minutes
         eval_time: 24h
         exp_samples: []
+
+  - name: a service of the outbox is down until a message dies
+    interval: 1m
+    input_series:
+      - series: mandate_outbox_oldest_seconds{job="shop", instance="a"}
+        values: 0+60x60
+      - series: mandate_outbox_dead{job="shop", instance="a"}
+        values: 0+0x40 1+0x20
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - { labels: '{alertname="MandateOutboxIsBehind"}', value: 1 }
+          - { labels: '{alertname="MandateOutboxHasDeadMessages"}', value: 1 }

@@ -1,5 +1,6 @@
 package com.example.billing;
 
+import io.mandate.outbox.Outbox;
 import io.mandate.election.Run;
 import io.mandate.spring.boot.GuardedJob;
 import java.time.ZoneOffset;
@@ -10,9 +11,9 @@ import org.springframework.stereotype.Component;
 @Component
 class NightlyBilling {
     private final JdbcClient database;
+private final Outbox outbox;
 
-    NightlyBilling(JdbcClient database) {
-        this.database = database;
+    NightlyBilling(JdbcClient database, Outbox outbox) { this.database = database; this.outbox = outbox;
     }
 
     /** The parameter is optional. Here it lets the table show which instance has run each slot. */
@@ -28,5 +29,6 @@ class NightlyBilling {
                         run.term().candidate(),
                         run.term().token())
                 .update();
+outbox.send(new Payments.Charge(run.slot()));
     }
 }

@@ -1,5 +1,6 @@
 package io.mandate.docs;
 
+import io.mandate.outbox.internal.spring.OutboxMeters;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.Schedule;
@@ -28,6 +29,7 @@ final class Meters {
                 ElectionMetrics metrics = new ElectionMetrics(runtime);
                 LeaseStore store = SimulatedStore.inMemory().connect()) {
             metrics.bindTo(registry);
+new OutboxMeters(() -> { throw new AssertionError("no gauge is read"); }).bindTo(registry);
             List<String> gauges;
             try (Election election =
                     Election.on(store).runtime(runtime).name("metered").join()) {

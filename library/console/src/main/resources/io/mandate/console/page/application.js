@@ -9,6 +9,8 @@ function send(query, signal, { headers, ...more } = {}) {
 
 export const read = (request, signal) => send({ ask: 'view', ...request }, signal);
 
+export const hasOutbox = async () => (await (await send({ ask: 'sections' })).json()).outbox;
+
 /** Spring Security expects the masked CSRF token, or in its set-up for single-page applications that of the cookie. */
 export async function steer(request, signal) {
   const csrf = await send({ ask: 'csrf' }, signal);

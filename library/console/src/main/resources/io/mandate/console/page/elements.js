@@ -46,8 +46,16 @@ export function place() {
   return { section, key: '', name: '', ...given, group: Number(given.group) || 0 };
 }
 
+/** An application's login brings its user back to the query of a link, but not to its fragment. */
 export function address(changes) {
-  return `#${new URLSearchParams(Object.entries({ ...place(), ...changes }).filter(([, value]) => value))}`;
+  const parts = new URLSearchParams(Object.entries({ ...place(), ...changes }).filter(([, value]) => value));
+  return `${host === 'application' ? '?' : '#'}${parts}`;
+}
+
+/** Shows another address without loading the page again. */
+export function go(to) {
+  history.pushState(null, '', to);
+  dispatchEvent(new PopStateEvent('popstate'));
 }
 
 let clockOffset = 0;

@@ -1,6 +1,7 @@
 // Keeps one stream open, for the place in the address, and shows its views.
 
-import { address, count, countDown, find, host, place, reveal, say, setClock, visible } from './elements.js';
+import { address, count, countDown, find, go, host, place, reveal, say, setClock, visible } from './elements.js';
+import { hasOutbox } from './application.js';
 import { sections } from './sections.js';
 import { call, Refusal, views } from './stream.js';
 
@@ -47,8 +48,8 @@ function show(view, memory) {
   if (hasFailed) say('#failure', '');
   hasFailed = false;
   setState(`Live from ${node}${user ? ` as ${user}` : ''}`, true);
-  const { name } = place();
-  const isUnknown = name && !notice && !(view.election ?? view.job ?? view.map);
+  const { key, name } = place();
+  const isUnknown = name && !key && !notice && !(view.election ?? view.job ?? view.map);
   const remark = isUnknown ? `Nothing here has the name "${visible(name)}".` : notice;
   say('#notice', hasLeader ? remark : `This node knows no Raft leader, so its data may be old. ${remark}`);
   const cut = total > ROWS_MAX ? `The first ${ROWS_MAX} of ${count(total)}. ` : '';
@@ -58,10 +59,20 @@ function show(view, memory) {
   filter.group.max = groups - 1;
   filter.group.parentElement.hidden = groups === 1;
   showContent();
+  // A browser's certificate may name no user, or one with fewer rights than its owner's password.
+  find('#log-in').hidden = host !== 'node' || !user || Boolean(sessionStorage.token);
   sections[place().section](view, memory);
   if (chosenIsNew) reveal();
   chosenIsNew = false;
   countDown();
+}
+
+function showLogin() {
+  setState('Not logged in');
+  say('#notice', '');
+  find('#content').hidden = find('#log-out').hidden = find('#log-in').hidden = true;
+  login.hidden = false;
+  login.elements[0].focus();
 }
 
 function failed(failure) {
@@ -73,11 +84,7 @@ function failed(failure) {
     sessionStorage.removeItem('token');
     // The page still has what the former user was shown.
     if (!isFirstView) location.reload();
-    setState('Not logged in');
-    say('#notice', '');
-    find('#content').hidden = find('#log-out').hidden = true;
-    login.hidden = false;
-    login.elements[0].focus();
+    showLogin();
   } else {
     hasFailed = true;
     if (failure.isOfStore) showContent();
@@ -108,8 +115,7 @@ function navigate() {
   const { section, key, name, group } = place();
   const links = [...document.querySelectorAll('nav a')];
   if (!links.some(({ dataset }) => dataset.section === section)) return location.replace(address({ section: 'elections' }));
-  // An application's login brings its user back to the query of a link, but not to its fragment.
-  if (host === 'application') history.replaceState(null, '', address().replace('#', '?'));
+  if (host === 'application') history.replaceState(null, '', address());
   for (const link of links) {
     link.href = address({ section: link.dataset.section, key: '', name: '' });
     link.ariaCurrent = link.dataset.section === section;
@@ -133,7 +139,7 @@ function setDark(dark) {
 
 filter.onsubmit = (event) => {
   event.preventDefault();
-  location.hash = address({ key: filter.key.value, group: Number(filter.group.value), name: '' });
+  go(address({ key: filter.key.value, group: Number(filter.group.value), name: '' }));
 };
 
 async function logIn({ user, password: { value } }) {
@@ -152,6 +158,11 @@ login.onsubmit = async (event) => {
   } catch (failure) {
     say('#failure', failure.message);
   }
+};
+find('#log-in').onclick = () => {
+  stream?.abort();
+  stream = null;
+  showLogin();
 };
 find('#log-out').onclick = async () => {
   // A token that the node has not ended expires by itself.
@@ -173,9 +184,17 @@ document.onkeydown = (event) => {
     filter.key.focus();
   }
 };
+document.onclick = (event) => {
+  const to = event.target.closest('a')?.getAttribute('href');
+  if (to?.startsWith('?') && !(event.ctrlKey || event.metaKey || event.shiftKey)) {
+    event.preventDefault();
+    go(to);
+  }
+};
 document.onvisibilitychange = connect;
 window.onpopstate = navigate;
 
 setDark(localStorage[THEME] ? localStorage[THEME] === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches);
+if (host === 'application') hasOutbox().then((has) => { find('nav [data-section=outbox]').hidden = !has; }, () => {});
 setInterval(() => document.body.classList.contains('stale') || countDown(), COUNTDOWN_MILLIS);
 navigate();

@@ -1,6 +1,6 @@
 // The partitions of one workload, a square each. A canvas, because there can be 16,384.
 
-import { address, colour, count, fill, find, named, say, visible } from './elements.js';
+import { address, colour, count, fill, find, go, named, say, visible } from './elements.js';
 
 const HEIGHT_PIXELS = 300;
 const SIDE_PIXELS_MAX = 44;
@@ -50,7 +50,7 @@ function choose(partition) {
 }
 
 function open() {
-  location.hash = address({ section: 'elections', key: `${workload}/`, name: `${workload}/${chosen}` });
+  go(address({ section: 'elections', key: `${workload}/`, name: `${workload}/${chosen}` }));
 }
 
 canvas.onclick = open;

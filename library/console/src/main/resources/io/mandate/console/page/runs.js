@@ -14,7 +14,7 @@ export function time(millis = 0) {
 }
 
 /** Shows its first lines, and all while it has the focus. */
-const folded = (text) => element('span', { className: 'folded', tabIndex: 0, title: visible(text) }, literal(text));
+export const folded = (text) => element('span', { className: 'folded', tabIndex: 0, title: visible(text) }, literal(text));
 
 const word = (result) => result.toLowerCase().replace('_', ' ');
 

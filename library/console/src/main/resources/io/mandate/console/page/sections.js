@@ -6,6 +6,7 @@ import {
 import { showElection } from './history.js';
 import { showJobs } from './jobs.js';
 import { showMap } from './map.js';
+import { showOutbox } from './outbox.js';
 import { call } from './stream.js';
 
 const EVENTS_MAX = 200;
@@ -75,4 +76,4 @@ function nodes({ nodes: rows = [], groups = 0 }) {
   say('#news', all.length ? `${answering.length} of ${all.length} nodes answer.` : '');
 }
 
-export const sections = { elections, jobs: showJobs, partitions, leases, keys, nodes };
+export const sections = { elections, jobs: showJobs, outbox: showOutbox, partitions, leases, keys, nodes };

@@ -12,6 +12,9 @@ const DONE = {
   RESUME_AND_SKIP: '% is resumed, without the slots of its pause.',
   RETRY: 'A retry of % is requested.',
   DISMISS: '% is dismissed.',
+  RETRY_MESSAGE: '% is retried.',
+  RETRY_LATE_MESSAGE: '% is retried.',
+  DISCARD_MESSAGE: '% is discarded.',
 };
 
 const dialog = find('#question');
@@ -29,7 +32,7 @@ const single = (act) => (event) => {
 };
 
 /** Resolves to whether the user agrees. Without a label for that, it only informs. */
-function ask(title, label, ...paragraphs) {
+export function ask(title, label, ...paragraphs) {
   say('#question h2', title);
   find('#question div').replaceChildren(...paragraphs.filter(Boolean).map((text) => element('p', {}, text)));
   Object.assign(find('#agree'), { hidden: !label, textContent: label, onclick: single(() => dialog.close('yes')) });
@@ -44,7 +47,7 @@ function setInFlight(value) {
   for (const each of document.querySelectorAll('button.steers')) each.disabled = value;
 }
 
-async function send({ election, name = '' }, action, label) {
+export async function send({ election, name = '' }, action, label) {
   const title = titleOf({ election, name });
   // A disabled button loses the focus.
   const focused = document.activeElement;
@@ -111,7 +114,7 @@ async function dismiss(job, slot) {
   return agrees && send(slotOf(job, slot), 'DISMISS', 'Dismiss');
 }
 
-function button(target, label, act) {
+export function button(target, label, act) {
   const properties = { className: 'steers', ariaLabel: `${label} ${titleOf(target)}`, disabled: isInFlight };
   return element('button', { ...properties, onclick: single(act) }, label);
 }

@@ -230,7 +230,7 @@ second.jobs().runNow("send~0of2").get();
     }
 
     @Test
-    void aLogoutEndsItsTokenEverywhereAndRootLogsInWithoutAMajority() throws Exception {
+    void aLogoutEndsItsTokenEverywhere() throws Exception {
         try (ProcessCluster cluster = withUsers(3)) {
             logIn(cluster.node(0), "section=keys");
             Object token = browser.driver.executeScript("return sessionStorage.token");
@@ -241,9 +241,11 @@ second.jobs().runNow("send~0of2").get();
             browser.await("#login", "Log in");
             browser.driver.executeScript("sessionStorage.token = arguments[0]; location.reload()", token);
             eventually(
-                    "the token is refused", () -> browser.driver.executeScript("return sessionStorage.token") == null);
+                    "the token is refused", () -> browser.driver.executeScript("return sessionStorage.token") == null); } }
 
-            cluster.node(0).kill9();
+@Test
+void rootLogsInWithoutAMajority() {
+try (ProcessCluster cluster = withUsers(3)) { cluster.node(0).kill9();
             cluster.node(1).kill9();
 
             logIn(cluster.node(2), "section=nodes");

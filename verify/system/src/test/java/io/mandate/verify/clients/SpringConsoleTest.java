@@ -1,5 +1,8 @@
 package io.mandate.verify.clients;
 
+import static io.mandate.testkit.Eventually.eventually;
+import java.sql.Connection;
+import java.sql.Statement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Election;
@@ -70,9 +73,8 @@ class SpringConsoleTest {
                 browser.driver.get("http://127.0.0.1:" + port + "/actuator/mandateconsole");
                 logIn();
                 showsTheWeek();
-                steersTheJob();
-
-                browser.driver.manage().deleteAllCookies();
+                retriesAndDiscardsMessages(postgres);
+steersTheJob(); browser.driver.manage().deleteAllCookies();
                 browser.await("#notice", "no longer logged in");
                 String link = Objects.requireNonNull(browser.driver.getCurrentUrl());
                 browser.driver.get("about:blank");
@@ -99,7 +101,31 @@ class SpringConsoleTest {
         browser.screenshot("history");
     }
 
-    private void steersTheJob() {
+    private void retriesAndDiscardsMessages(EmbeddedPostgres postgres) throws Exception {
+try (Connection database = postgres.getPostgresDatabase().getConnection(); Statement statement = database.createStatement()) {
+statement.execute("""
+                    INSERT INTO mandate_outbox (id, state, handler, due, first_call, attempt, cause, payload)
+                    SELECT gen_random_uuid(), 4, name, 1.7e12, 1.6e12, 30, '<b>declined</b>', '{"night":"1999-01-01T00:00:00Z"}'
+                    FROM unnest(ARRAY['charge', 'receipt']) name""");
+}
+browser.await("nav", "Outbox");
+browser.follow("Outbox");
+assertThat(browser.await("#dead-rows", "charge .* 30 <b>declined</b> Retry Discard")).doesNotContain("1999");
+assertThat(browser.unnamed()).isEmpty();
+browser.screenshot("outbox");
+browser.find("[aria-label^=Retry][aria-label$=charge]").click();
+browser.await("#question", "may have forgotten its key");
+browser.find("#agree").click();
+browser.await("[aria-label^=Discard][aria-label$=receipt]:enabled", ".");
+eventually("the retry has begun", () -> !browser.await("#dead-rows", ".").contains("charge"));
+browser.find("[aria-label^=Discard][aria-label$=receipt]").click();
+browser.find("#agree").click();
+browser.await("#backlog-rows", "None");
+browser.follow("Jobs");
+browser.await("[aria-label^='Pause nightly']", ".");
+}
+
+private void steersTheJob() {
         browser.find("[aria-label^='Pause nightly of ']").click();
         browser.await("#job-rows", "paused .* Resume");
         browser.find("[aria-label^='Run now nightly of ']").click();

@@ -1,5 +1,7 @@
 package io.mandate.election.internal.elections.candidate;
 
+import io.mandate.election.ElectionMonitor;
+import org.slf4j.spi.LoggingEventBuilder;
 import io.mandate.election.ElectionHealth;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermListener;
@@ -51,7 +53,7 @@ public final class Candidate implements LeaseListener {
     private final CandidateRequests requests;
     private final TermHistory history;
     private final UserCodeExecutor workers;
-    private final Level termLevel;
+    private final boolean isKeyedLock;
     private final Executor callbacks;
     private final TermListener listener;
     private final TermReports reports;
@@ -79,7 +81,7 @@ public final class Candidate implements LeaseListener {
         this.driver = loop.drive(candidacy::on, new CandidacyEvent.Tick(), this::perform);
         this.history = history;
         this.workers = settings.workers();
-        this.termLevel = settings.logLevel();
+        this.isKeyedLock = settings.kind() == ElectionMonitor.Kind.LOCK && options.name().contains("/");
         this.callbacks = new SerialExecutor(workers);
         this.listener = settings.listener();
         this.reports = new TermReports(settings, loop.scheduler());
@@ -339,7 +341,7 @@ public final class Candidate implements LeaseListener {
         loop.termBegan();
         state = ElectionHealth.State.LEADING;
         try {
-            LOG.atLevel(termLevel)
+            ofTerms()
                     .log(
                             "term-began election={} candidate={} token={}",
                             LogText.word(options.name()),
@@ -396,7 +398,7 @@ public final class Candidate implements LeaseListener {
             begun.ended();
         }
         over.failRequest(why);
-        LOG.atLevel(termLevel)
+        ofTerms()
                 .log(
                         "term-ended election={} candidate={} token={} why={}",
                         LogText.word(options.name()),
@@ -476,4 +478,7 @@ public final class Candidate implements LeaseListener {
     private Instant wallTime() {
         return loop.scheduler().now().wallTime();
     }
+
+/** The key in the name of a lock may be personal data, and each call has a term. */
+private LoggingEventBuilder ofTerms() { return isKeyedLock ? LOG.atDebug() : LOG.atInfo(); }
 }

@@ -58,10 +58,4 @@ public record ElectionSettings(
                 store, session, options.ofJob(election, weight), workers, new TermListener() {}, runtime, itsKind);
     }
 
-    /**
-     * The level of ordinary events. The key in the name of a lock may be personal data, and each call has its events.
-     */
-    public Level logLevel() {
-        return kind == ElectionMonitor.Kind.LOCK && options.name().contains("/") ? Level.DEBUG : Level.INFO;
-    }
 }

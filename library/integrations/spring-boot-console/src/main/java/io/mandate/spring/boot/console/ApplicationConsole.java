@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.console;
 
+import java.util.Optional;
 import io.mandate.console.page.ConsoleFiles;
 import io.mandate.console.store.Refusal;
 import io.mandate.console.store.StoreConsole;
@@ -21,9 +22,10 @@ final class ApplicationConsole implements AutoCloseable {
     static final String ID = "mandateconsole";
 
     private final StoreConsole console;
-    private final boolean allowsActions;
+    private final Optional<OutboxSection> outbox;
+private final boolean allowsActions;
 
-    ApplicationConsole(ApplicationStore store, boolean allowsActions) {
+    ApplicationConsole(ApplicationStore store, Optional<OutboxSection> outbox, boolean allowsActions) { this.outbox = outbox;
         this.console = new StoreConsole(store, store::names, allowsActions);
         this.allowsActions = allowsActions;
     }
@@ -37,11 +39,11 @@ final class ApplicationConsole implements AutoCloseable {
             case "view" ->
                 data(
                         exchange,
-                        () -> console.view(
-                                0,
+                        () -> view(
                                 exchange.parameter("section"),
                                 new Query(exchange.parameter("key"), exchange.parameter("name"))));
-            case "csrf" -> data(exchange, () -> exchange.csrf().get().json());
+            case "sections" -> data(exchange, () -> new Fields().with("outbox", outbox.isPresent()).json());
+case "csrf" -> data(exchange, () -> exchange.csrf().get().json());
             default ->
                 respond(
                         HttpURLConnection.HTTP_OK,
@@ -49,8 +51,14 @@ final class ApplicationConsole implements AutoCloseable {
         };
     }
 
-    /**
-     * Returns the last segment of the request's path. The page's URLs are relative to it, so that they work behind a
+    private String view(String section, Query query) {
+return section.equals("OUTBOX") ? outbox().view(query.prefix(), allowsActions) : console.view(0, section, query);
+}
+
+private OutboxSection outbox() { return outbox.orElseThrow(() -> new Refusal(Refusal.NOT_FOUND, "this application has no outbox")); }
+
+/**
+ * Returns the last segment of the request's path. The page's URLs are relative to it, so that they work behind a
      * proxy that adds a prefix.
      */
     private static String lastSegment(Exchange exchange) {
@@ -76,7 +84,7 @@ final class ApplicationConsole implements AutoCloseable {
                         Refusal.FORBIDDEN,
                         "this console only reads: set management.endpoint." + ID + ".access=unrestricted");
             }
-            console.steer(0, election, job, action);
+            if (action.endsWith("_MESSAGE")) { outbox().decide(job, action); } else { console.steer(0, election, job, action); }
             return "{}";
         });
     }

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.console;
 
+import org.springframework.beans.factory.ListableBeanFactory;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
@@ -38,12 +39,11 @@ public class ConsoleAutoConfiguration {
 
     @Bean
     ApplicationConsole mandateConsole(
-            LeaseStore store, ApplicationCandidates candidates, JoinedElections joined, Environment environment) {
-        List<String> further = Binder.get(environment)
+            LeaseStore store, ApplicationCandidates candidates, JoinedElections joined, ListableBeanFactory beans, Environment environment) { List<String> further = Binder.get(environment)
                 .bind(ApplicationStore.NAMES, Bindable.listOf(String.class))
                 .orElseGet(List::of);
         return new ApplicationConsole(
-                new ApplicationStore(store, candidates, joined, further), allowsActions(environment));
+                new ApplicationStore(store, candidates, joined, further), OutboxSection.in(beans), allowsActions(environment));
     }
 
     /** Spring Boot's resolver would also take {@code enabled=true} for unrestricted access, which nobody expects. */

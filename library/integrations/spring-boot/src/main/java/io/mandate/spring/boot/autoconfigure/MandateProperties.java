@@ -89,7 +89,7 @@ public record MandateProperties(
         List<ConfigurationPropertySource> sources = new ArrayList<>();
         ConfigurationPropertySources.get(environment)
                 .forEach(source -> sources.add(source.filter(
-                        name -> !name.toString().matches("mandate\\.(store|guard|jobs|methods|move)\\..*"))));
+                        name -> !name.toString().matches("mandate\\.(store|guard|jobs|methods|move|outbox)\\..*"))));
         new Binder(sources, new PropertySourcesPlaceholdersResolver(environment))
                 .bind(
                         "mandate",

@@ -10,7 +10,7 @@ import java.sql.Statement;
  * have moved on to other work. So the KILL carries a condition by which the server refuses it if it arrives long after
  * the session was seen, or reaches another server or a replica.
  */
-final class MySqlKill {
+public final class MySqlKill {
     /** MySQL's error code for a user who may not kill the session. */
     static final int DENIED = 1095;
 
@@ -19,15 +19,15 @@ final class MySqlKill {
             + " super_read_only";
 
     /** An SQL expression for the server's clock, in seconds with six decimals. */
-    static final String NOW = "UNIX_TIMESTAMP(NOW(6))";
+    public static final String NOW = "UNIX_TIMESTAMP(NOW(6))";
 
     /**
      * How late a KILL may arrive after the session was seen. The first attempt allows the minimum, and each further
      * attempt doubles the delay.
      */
-    static final long DELAY_MICROS_MIN = 250;
+    public static final long DELAY_MICROS_MIN = 250;
 
-    static final long DELAY_MICROS_MAX = 1_024_000;
+    public static final long DELAY_MICROS_MAX = 1_024_000;
 
     private static final int NO_SUCH_SESSION = 1094;
 
@@ -40,7 +40,7 @@ final class MySqlKill {
      * @param server the {@code server_id} when the session was seen
      * @param seenAt {@link #NOW} when the session was seen
      */
-    static boolean within(Connection connection, long session, long server, BigDecimal seenAt, long delayMicros)
+    public static boolean within(Connection connection, long session, long server, BigDecimal seenAt, long delayMicros)
             throws SQLException {
         String until = seenAt.add(BigDecimal.valueOf(delayMicros, 6)).toPlainString();
         try (Statement statement = connection.createStatement()) {

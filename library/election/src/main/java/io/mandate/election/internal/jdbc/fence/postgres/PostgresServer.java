@@ -40,7 +40,7 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
      * that has logged in, so after {@code SET ROLE} the current role may lack the right to terminate it. The second
      * expression therefore switches back to the login role until the transaction ends.
      */
-    static final List<String> TERMINATIONS = List.of(
+    public static final List<String> TERMINATIONS = List.of(
             "pg_terminate_backend(pid)",
             "CASE WHEN set_config('role', 'none', true) IS NOT NULL THEN pg_terminate_backend(pid) END");
 

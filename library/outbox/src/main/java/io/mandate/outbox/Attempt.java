@@ -1,0 +1,198 @@
+package io.mandate.outbox;
+
+import java.util.Objects;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.jspecify.annotations.Nullable;
+import java.sql.SQLException;
+import java.util.function.Consumer;
+import io.mandate.outbox.internal.table.State;
+import io.mandate.outbox.internal.table.Claim;
+import io.mandate.outbox.internal.table.Table;
+import io.mandate.outbox.internal.table.Sends;
+import io.mandate.outbox.internal.table.Claims;
+import io.mandate.outbox.internal.table.Outcomes;
+import io.mandate.outbox.internal.table.Leases;
+import io.mandate.outbox.internal.table.Reports;
+import java.sql.Connection;
+import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+/** One call of a handler, on a thread of its own. Other threads read its outcome once it has ended. */
+final class Attempt implements Delivery {
+    private static final Logger LOG = Parts.LOG;
+    private static final int COMPLETIONS_MAX = 5;
+
+    enum Result {
+        /** The handler has returned, and the message is yet to be stored as done. */
+        RETURNED,
+        COMPLETED,
+        FAILED,
+        /** The handler has refused the message, which says nothing about its service. */
+        UNDELIVERABLE,
+        UNREADABLE,
+        NOT_CALLED
+    }
+
+    /** @param next what to store, unless the message is done */
+    record Outcome(Result result, Outcomes.@Nullable Next next, @Nullable Throwable failure) {}
+
+    final Lane lane;
+    final Claim claim;
+
+    /** When the claim was sent, so that the lease ends no earlier than its length after this. */
+    final long claimedNanos;
+
+    private final Parts parts;
+    private final Consumer<OutboxChecks.Step> steps;
+    private final Thread thread;
+    private volatile @Nullable Outcome outcome;
+    private boolean isCompleted;
+    private @Nullable RuntimeException failedCompletion;
+
+    /**
+     * @param steps is told of each step, on the attempt's thread
+     * @param ended gets the attempt when it has its outcome
+     */
+    Attempt(Parts parts, Lane lane, Claim claim, long claimedNanos, Consumer<OutboxChecks.Step> steps, Consumer<Attempt> ended) {
+        this.parts = parts;
+        this.lane = lane;
+        this.claim = claim;
+        this.claimedNanos = claimedNanos;
+        this.steps = steps;
+        this.thread = Thread.ofVirtual().name("outbox-" + lane.handler.name()).inheritInheritableThreadLocals(false).unstarted(() -> {
+            try {
+                outcome = deliver(lane.handler);
+            } finally {
+                ended.accept(this);
+            }
+        });
+        thread.setContextClassLoader(parts.loader());
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    void interrupt() {
+        thread.interrupt();
+    }
+
+    Outcome outcome() {
+        return Objects.requireNonNullElseGet(outcome, this::givenBack);
+    }
+
+    boolean isOverdue(long nowNanos) {
+        return outcome == null && nowNanos - claimedNanos > lane.handler.timeLimit().toNanos();
+    }
+
+    private Outcome givenBack() {
+        return new Outcome(Result.NOT_CALLED, Retries.givenBack(lane.state), null);
+    }
+
+    private <T> Outcome deliver(Handler<T> handler) {
+        if (Retries.isLate(claim.ageMillis())) {
+            return new Outcome(Result.NOT_CALLED, Retries.late(), null);
+        }
+        T payload;
+        try {
+            payload = parts.payloads().read(parts.claims().payloadOf(claim).orElseThrow(), handler.type());
+        } catch (Exception | LinkageError failure) {
+            return new Outcome(Result.UNREADABLE, Retries.unreadable(), failure);
+        }
+        // A process that has been frozen since its claim may have been replaced.
+        if (System.nanoTime() - claimedNanos > parts.claims().lease().toNanos()) {
+            return givenBack();
+        }
+        try {
+            steps.accept(OutboxChecks.Step.BEFORE_CALL);
+            handler.work().handle(payload, this);
+            return returned();
+        } catch (Throwable failure) {
+            return threw(failure);
+        }
+    }
+
+    private Outcome returned() {
+        if (isCompleted) {
+            return new Outcome(Result.COMPLETED, null, null);
+        } else if (failedCompletion != null) {
+            throw failedCompletion;
+        } else if (Thread.currentThread().isInterrupted()) {
+            throw new OutboxException("the handler was interrupted, by its time limit or a shutdown, and has returned without completing", null);
+        }
+        steps.accept(OutboxChecks.Step.BEFORE_COMPLETION);
+        return new Outcome(Result.RETURNED, null, null);
+    }
+
+    private Outcome threw(Throwable failure) {
+        if (isCompleted) {
+            LOG.warn("outbox-handler-failed-after-completion handler={} message={}", lane.handler.name(), claim.id(), failure);
+            return new Outcome(Result.COMPLETED, null, failure);
+        }
+        Outcomes.Next next = Retries.afterFailure(claim, Duration.ofNanos(System.nanoTime() - claimedNanos), failure);
+        LOG.warn("outbox-call-failed handler={} message={} attempt={}", lane.handler.name(), claim.id(), claim.attempt(), failure);
+        return new Outcome(failure instanceof UndeliverableException ? Result.UNDELIVERABLE : Result.FAILED, next, failure);
+    }
+
+    @Override
+    public String idempotencyKey() {
+        return claim.id();
+    }
+
+    @Override
+    public int attempt() {
+        return claim.attempt();
+    }
+
+    @Override
+    public void complete(Runnable work) {
+        completeWith(_ -> {
+            if (parts.transactions() instanceof PlainTransactions) {
+                throw new IllegalStateException("without a framework, the work needs the transaction's connection: use completeWith");
+            }
+            work.run();
+        });
+    }
+
+    @Override
+    public void completeWith(GuardedAction<Connection> work) {
+        if (Thread.currentThread() != thread || isCompleted) {
+            throw new IllegalStateException("complete a message once, on the thread of its handler");
+        }
+        steps.accept(OutboxChecks.Step.BEFORE_COMPLETION);
+        for (int tries = 1; !isCompleted; tries++) {
+            try {
+                parts.transactions().inNew(List.of(this::passFence, work, this::confirm));
+                isCompleted = true;
+            } catch (Exception failure) {
+                if (tries == COMPLETIONS_MAX || !SqlFailures.isConflict(failure)) {
+                    failedCompletion = failure instanceof RuntimeException unchecked ? unchecked : OutboxException.of("the completion has failed", failure);
+                    throw failedCompletion;
+                }
+            }
+        }
+    }
+
+    private void passFence(Connection transaction) throws SQLException {
+        if (!parts.outcomes().complete(transaction, claim)) {
+            throw new OutboxException("attempt " + claim.attempt() + " of message " + claim.id() + " has lost its lease, or its transaction is in another database than the outbox, so it writes nothing", null);
+        }
+    }
+
+    private void confirm(Connection transaction) throws SQLException {
+        parts.outcomes().requireCompleted(transaction, claim);
+        steps.accept(OutboxChecks.Step.BEFORE_COMMIT);
+    }
+
+    /** Stores the outcome, unless the handler has returned: those are stored together. */
+    void storeUnlessReturned(Connection connection) throws SQLException {
+        Outcomes.Next next = outcome().next();
+if (next != null) {
+            parts.outcomes().put(connection, claim, next);
+            if (next.state() == State.DEAD) {
+                LOG.error("outbox-message-dead handler={} message={}", lane.handler.name(), claim.id());
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.mandate.outbox;
+
+import java.util.Objects;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import io.mandate.outbox.internal.table.State;
+import io.mandate.outbox.internal.table.Claim;
+import io.mandate.outbox.internal.table.Table;
+import io.mandate.outbox.internal.table.Sends;
+import io.mandate.outbox.internal.table.Claims;
+import io.mandate.outbox.internal.table.Outcomes;
+import io.mandate.outbox.internal.table.Leases;
+import io.mandate.outbox.internal.table.Reports;
+import java.sql.Connection;
+import io.mandate.election.guard.GuardedAction;
+/**
+ * A payload with a key or a due time, for {@link Outbox#send}.
+ *
+ * @param key null if the message has none
+ * @param due the earliest time of its call, by the database's clock
+ * @apiNote For applications with jobs.
+ */
+public record Message(Object payload, @Nullable String key, Instant due) {
+    private static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
+
+    /** Checks the bounds. */
+    public Message {
+        Objects.requireNonNull(payload, "the payload of a message");
+        if (key != null && key.isBlank()) {
+            throw new IllegalArgumentException("the key of a message is blank: name what must happen only once");
+        } else if (due.isBefore(Instant.EPOCH) || due.isAfter(LATEST)) {
+            throw new IllegalArgumentException("a message is due at " + due + ": choose a year from 1970 to 9998");
+        }
+    }
+
+    /** Returns a message that is due at once. */
+    public static Message of(Object payload) {
+        return new Message(payload, null, Instant.EPOCH);
+    }
+
+    /**
+     * Returns this message with a key. A second message of the same handler and key is dropped, until the first has been
+     * finished for a week. Only a hash of the key is stored.
+     */
+    public Message withKey(String key) {
+        return new Message(payload, Objects.requireNonNull(key, "the key of a message"), due);
+    }
+
+    /** Returns this message with a time before which it is not delivered. */
+    public Message dueAt(Instant time) {
+        return new Message(payload, key, time);
+    }
+}

@@ -1,0 +1,25 @@
+package io.mandate.outbox.internal.spring;
+
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import java.time.Duration;
+import io.mandate.outbox.Outbox;
+import io.mandate.outbox.OutboxAdmin;
+import io.mandate.outbox.OutboxHandler;
+import io.mandate.outbox.OutboxTransactions;
+import io.mandate.outbox.Payloads;
+import io.mandate.outbox.Handler;
+import io.mandate.outbox.Delivery;
+import java.sql.Connection;
+import io.mandate.election.guard.GuardedAction;
+/**
+ * The settings of the outbox.
+ *
+ * @param deliver Whether this instance delivers messages. If not, it only sends them.
+ * @param lease How long a dead or frozen instance keeps its messages.
+ * @param keysKept How long the key of a finished message drops further messages with that key.
+ * @param drainTimeout How long a shutdown lets calls finish before it interrupts them.
+ * @param createTable Whether to create the table 'mandate_outbox' if it is missing.
+ */
+@ConfigurationProperties(prefix = "mandate.outbox", ignoreUnknownFields = false)
+record OutboxProperties(@DefaultValue("true") boolean deliver, @DefaultValue("30s") Duration lease, @DefaultValue("7d") Duration keysKept, @DefaultValue("25s") Duration drainTimeout, @DefaultValue("true") boolean createTable) {}

@@ -1,0 +1,18 @@
+CREATE TABLE IF NOT EXISTS mandate_outbox (
+  id VARCHAR(48) COLLATE "C" PRIMARY KEY,
+  state SMALLINT NOT NULL,
+  handler VARCHAR(100) COLLATE "C" NOT NULL,
+  due BIGINT NOT NULL,
+  since BIGINT DEFAULT 0 NOT NULL,
+  claimed BIGINT DEFAULT 0 NOT NULL,
+  first_call BIGINT DEFAULT 0 NOT NULL,
+  holder BIGINT DEFAULT 0 NOT NULL,
+  attempt INT DEFAULT 0 NOT NULL,
+  failures INT DEFAULT 0 NOT NULL,
+  losses INT DEFAULT 0 NOT NULL,
+  key_hash VARCHAR(64) COLLATE "C",
+  cause TEXT,
+  payload TEXT
+);
+CREATE INDEX IF NOT EXISTS mandate_outbox_due ON mandate_outbox (state, handler, due);
+CREATE UNIQUE INDEX IF NOT EXISTS mandate_outbox_key ON mandate_outbox (key_hash) WHERE key_hash IS NOT NULL;
