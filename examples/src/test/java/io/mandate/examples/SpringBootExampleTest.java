@@ -51,10 +51,14 @@ class SpringBootExampleTest {
         start("spring-boot", "spring-boot-3", "spring-boot");
         billing.pauseLeader();
         billing.replaceLeader(StoreProcess::stop);
-        billing.replaceLeader(StoreProcess::kill); billing.assertEachSlotRanOnce();
+        billing.replaceLeader(StoreProcess::kill);
+        billing.assertEachSlotRanOnce();
 
-eventually("a bill is paid", () -> !billing.query("SELECT count(*) FROM payment").equals("0"));
-assertThat(billing.query("SELECT count(*) - count(DISTINCT slot) FROM payment")).isEqualTo("0");
+        eventually(
+                "a bill is paid",
+                () -> !billing.query("SELECT count(*) FROM payment").equals("0"));
+        assertThat(billing.query("SELECT count(*) - count(DISTINCT slot) FROM payment"))
+                .isEqualTo("0");
     }
 
     @Tag("long")

@@ -130,21 +130,21 @@ class LockFencesTest {
         assertThat(first.balance(id)).isEqualTo(10);
     }
 
-@Test
-void aTransactionOfPlainJdbcPassesTheFenceBeforeItsFirstRead() {
-assumeTrue(database != Database.H2, "H2 ends no session");
-try (Connection own = Objects.requireNonNull(first.jdbc.getDataSource()).getConnection()) {
-own.setAutoCommit(false);
-JdbcTemplate plain = new JdbcTemplate(new SingleConnectionDataSource(own, true));
-first.locks.alone(id, () -> {
-plain.queryForList("SELECT balance FROM account WHERE id = ? FOR UPDATE", id);
-whileReplaced(() -> {});
-});
-var _ = catchThrowable(own::rollback);
-} catch (SQLException ofEndedSession) { // Closing it fails too.
- }
-assertThat(first.balance(id)).isEqualTo(10);
-}
+    @Test
+    void aTransactionOfPlainJdbcPassesTheFenceBeforeItsFirstRead() {
+        assumeTrue(database != Database.H2, "H2 ends no session");
+        try (Connection own = Objects.requireNonNull(first.jdbc.getDataSource()).getConnection()) {
+            own.setAutoCommit(false);
+            JdbcTemplate plain = new JdbcTemplate(new SingleConnectionDataSource(own, true));
+            first.locks.alone(id, () -> {
+                plain.queryForList("SELECT balance FROM account WHERE id = ? FOR UPDATE", id);
+                whileReplaced(() -> {});
+            });
+            var _ = catchThrowable(own::rollback);
+        } catch (SQLException ofEndedSession) { // Closing it fails too.
+        }
+        assertThat(first.balance(id)).isEqualTo(10);
+    }
 
     @Test
     void aHolderThatWasReplacedBeforeItsFirstStatementIsRefusedEvenIfItCatchesThat() {

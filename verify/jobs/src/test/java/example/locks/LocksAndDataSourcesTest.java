@@ -3,14 +3,12 @@ package example.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
-import org.springframework.orm.jpa.EntityManagerHolder;
 import com.zaxxer.hikari.HikariDataSource;
 import example.jobs.Database;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -28,6 +26,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Where the fence of a lock goes, and what it leaves. */
 @Tag("integration")
@@ -115,18 +115,24 @@ class LocksAndDataSourcesTest {
     }
 
     @Test
-void theReadsOfOpenInViewHoldNoFence() {
-try (var app = start("spring.datasource.hikari.auto-commit=false")) {
-EntityManagerFactory factory = app.getBean(EntityManagerFactory.class);
-try (EntityManager ofRequest = factory.createEntityManager()) {
-TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(ofRequest));
-app.getBean(Branch.Locks.class).alone(1, () -> ofRequest.createNativeQuery("SELECT 1").getSingleResult());
+    void theReadsOfOpenInViewHoldNoFence() {
+        try (var app = start("spring.datasource.hikari.auto-commit=false")) {
+            EntityManagerFactory factory = app.getBean(EntityManagerFactory.class);
+            try (EntityManager ofRequest = factory.createEntityManager()) {
+                TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(ofRequest));
+                app.getBean(Branch.Locks.class)
+                        .alone(1, () -> ofRequest.createNativeQuery("SELECT 1").getSingleResult());
 
-assertThat(admin.queryForList("SELECT pid FROM pg_locks WHERE relation = 'mandate_fence'::regclass")).isEmpty();
-} finally { TransactionSynchronizationManager.unbindResource(factory); }
-} }
+                assertThat(admin.queryForList("SELECT pid FROM pg_locks WHERE relation = 'mandate_fence'::regclass"))
+                        .isEmpty();
+            } finally {
+                TransactionSynchronizationManager.unbindResource(factory);
+            }
+        }
+    }
 
-@Test void aLoginThatCannotWriteTheFenceStillReads() {
+    @Test
+    void aLoginThatCannotWriteTheFenceStillReads() {
         try (InMemoryStore store = SimulatedStore.inMemory();
                 Branch branch = new Branch(url, store, Tenants.class)) {
             branch.locks.inTransaction(1, () -> branch.jdbc.update("INSERT INTO account (id, balance) VALUES (1, 3)"));

@@ -1,21 +1,20 @@
 package example.startup;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.dao.DataAccessException;
-import org.junit.jupiter.api.Tag;
-import org.springframework.beans.factory.annotation.Value;
-import org.junit.jupiter.params.ParameterizedTest;
+import example.jobs.Database;
 import javax.sql.DataSource;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
-import org.junit.jupiter.api.Timeout;
-import example.jobs.Database;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The startup beside a second database, whose login may not create the guard's tables. */
 @Tag("servers")
@@ -50,7 +49,8 @@ class FurtherDataSourceTest {
         String limited = url.replaceFirst("user=\\w+", "user=" + name);
         String tables = database == Database.MYSQL ? name + ".*" : "stock";
         JdbcTemplate admin = new JdbcTemplate(new DriverManagerDataSource(url));
-        admin.batchUpdate("CREATE TABLE stock (id INT)", "CREATE USER " + name, "GRANT SELECT ON " + tables + " TO " + name);
+        admin.batchUpdate(
+                "CREATE TABLE stock (id INT)", "CREATE USER " + name, "GRANT SELECT ON " + tables + " TO " + name);
 
         start(url);
         start(limited);

@@ -1,17 +1,16 @@
 package example.startup;
 
-import io.mandate.store.jdbc.Replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
 import io.mandate.fixtures.MySqlProcess;
-import org.springframework.jdbc.core.JdbcTemplate;
+import io.mandate.store.jdbc.Replication;
 import org.junit.jupiter.api.Tag;
-import example.jobs.Database;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The startup on a MySQL with a binary log, which is its default. */
 @Tag("servers")

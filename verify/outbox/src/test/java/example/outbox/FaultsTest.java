@@ -1,65 +1,61 @@
 package example.outbox;
 
-import org.springframework.dao.DataAccessException;
-import java.nio.file.Files;
-import com.zaxxer.hikari.HikariDataSource;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.nio.charset.StandardCharsets;
-import java.net.InetAddress;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.Executors;
-import java.net.InetSocketAddress;
-import java.time.Instant;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ConcurrentHashMap;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import java.io.IOException;
-import javax.sql.DataSource;
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.Semaphore;
-import java.util.Queue;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.jdbc.core.JdbcTemplate;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.sql.SQLException;
-import java.util.function.Consumer;
-import io.mandate.outbox.Outbox;
-import io.mandate.outbox.OutboxAdmin;
-import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.OutboxChecks;
-import io.mandate.outbox.Payloads;
-import io.mandate.outbox.Handler;
-import io.mandate.outbox.Delivery;
-import io.mandate.outbox.Message;
-import io.mandate.outbox.UndeliverableException;
-import java.sql.Connection;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static io.mandate.testkit.Eventually.eventually;
-import org.junit.jupiter.api.function.Executable;
-import io.mandate.outbox.OutboxException;
-import java.sql.Statement;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import com.sun.net.httpserver.HttpServer;
+import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.fixtures.DurablePostgres;
 import io.mandate.fixtures.MySqlProcess;
-/** Two real processes deliver 10,000 messages through faults. The invoices count their settlements, and the service its calls. */
+import io.mandate.outbox.Outbox;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/**
+ * Two real processes deliver 10,000 messages through faults. The invoices count their settlements, and the service its
+ * calls.
+ */
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class FaultsTest {
     private static final int INVOICES = 5_000;
     private static final int POISON = INVOICES;
-    private static final List<String> STEPS = List.of("after the call", "after the fence", "before the commit", "after the commit");
+    private static final List<String> STEPS =
+            List.of("after the call", "after the fence", "before the commit", "after the commit");
 
     @TempDir
     Path directory;
@@ -80,7 +76,8 @@ class FaultsTest {
             String path = exchange.getRequestURI().getPath();
             String call = path.substring(0, path.lastIndexOf('/'));
             boolean isRefused = isDown;
-            byte[] order = (isRefused ? "-" : answer(call, path.substring(call.length()))).getBytes(StandardCharsets.UTF_8);
+            byte[] order =
+                    (isRefused ? "-" : answer(call, path.substring(call.length()))).getBytes(StandardCharsets.UTF_8);
             refused.addAndGet(isRefused ? 1 : 0);
             exchange.sendResponseHeaders(isRefused ? 503 : 200, order.length);
             exchange.getResponseBody().write(order);
@@ -92,7 +89,9 @@ class FaultsTest {
     private String answer(String call, String key) {
         keysByCall.computeIfAbsent(call, _ -> new CopyOnWriteArrayList<>()).add(key);
         answers.release();
-        return call.equals("/charge/" + POISON) ? "die" : call.startsWith("/charge") ? Objects.requireNonNullElse(orders.poll(), "-") : "-";
+        return call.equals("/charge/" + POISON)
+                ? "die"
+                : call.startsWith("/charge") ? Objects.requireNonNullElse(orders.poll(), "-") : "-";
     }
 
     @AfterEach
@@ -109,12 +108,25 @@ class FaultsTest {
     }
 
     private Process startWorker() throws IOException {
-        return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), Worker.class.getName(), url, address())
-                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("workers.log").toFile())).start();
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Worker.class.getName(),
+                        url,
+                        address())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("workers.log").toFile()))
+                .start();
     }
 
     private static void signal(String name, Process worker) throws Exception {
-        new ProcessBuilder("kill", "-" + name, Long.toString(worker.pid())).start().waitFor();
+        new ProcessBuilder("kill", "-" + name, Long.toString(worker.pid()))
+                .start()
+                .waitFor();
     }
 
     @ParameterizedTest
@@ -151,11 +163,16 @@ class FaultsTest {
             assertThat(catchThrowable(faults.get(round)::execute)).isNull();
             awaitBacklog(database);
         }
-        int repeated = keysByCall.values().stream().mapToInt(keys -> keys.size() - 1).sum();
-        System.out.println(server + ": " + keysByCall.size() + " messages, " + faults.size() + " faults, " + repeated + " repeated calls, " + refused + " calls in the outage");
+        int repeated =
+                keysByCall.values().stream().mapToInt(keys -> keys.size() - 1).sum();
+        System.out.println(server + ": " + keysByCall.size() + " messages, " + faults.size() + " faults, " + repeated
+                + " repeated calls, " + refused + " calls in the outage");
 
-        assertThat(jdbc.queryForList("SELECT DISTINCT settled FROM invoice", Integer.class)).containsExactly(1);
-        assertThat(keysByCall).hasSize(2 * INVOICES).allSatisfy((_, keys) -> assertThat(keys).containsOnly(keys.getFirst()));
+        assertThat(jdbc.queryForList("SELECT DISTINCT settled FROM invoice", Integer.class))
+                .containsExactly(1);
+        assertThat(keysByCall)
+                .hasSize(2 * INVOICES)
+                .allSatisfy((_, keys) -> assertThat(keys).containsOnly(keys.getFirst()));
         assertThat(repeated).isLessThanOrEqualTo(faults.size() * 2 * Worker.THREADS);
         assertThat(outbox.admin().dead()).isEmpty();
         aPoisonousMessageDiesAlone(outbox, database);
@@ -165,7 +182,10 @@ class FaultsTest {
         send(outbox, database, POISON, POISON + 100);
         awaitBacklog(database);
 
-        assertThat(outbox.admin().dead()).singleElement().satisfies(dead -> assertThat(keysByCall.get("/charge/" + POISON)).contains("/" + dead.id()));
+        assertThat(outbox.admin().dead())
+                .singleElement()
+                .satisfies(
+                        dead -> assertThat(keysByCall.get("/charge/" + POISON)).contains("/" + dead.id()));
     }
 
     /** Returns how to crash and restart it. */
@@ -177,18 +197,26 @@ class FaultsTest {
             return () -> postgres.restart(true);
         }
         url = MySqlProcess.startMySql();
-        Path pidFile = Path.of(Objects.requireNonNull(new JdbcTemplate(new DriverManagerDataSource(url)).queryForObject("SELECT @@pid_file", String.class)));
+        Path pidFile = Path.of(Objects.requireNonNull(
+                new JdbcTemplate(new DriverManagerDataSource(url)).queryForObject("SELECT @@pid_file", String.class)));
         return () -> {
-            ProcessHandle running = ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip())).orElseThrow();
-            String[] command = Files.readString(Path.of("/proc/" + running.pid() + "/cmdline")).split("\0");
+            ProcessHandle running = ProcessHandle.of(
+                            Long.parseLong(Files.readString(pidFile).strip()))
+                    .orElseThrow();
+            String[] command = Files.readString(Path.of("/proc/" + running.pid() + "/cmdline"))
+                    .split("\0");
             running.destroyForcibly();
             running.onExit().join();
-            servers.add(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start()::destroyForcibly);
+            servers.add(new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start()::destroyForcibly);
         };
     }
 
     private static void send(Outbox outbox, DataSource database, int from, int to) throws SQLException {
-        try (Connection transaction = database.getConnection(); Statement statement = transaction.createStatement()) {
+        try (Connection transaction = database.getConnection();
+                Statement statement = transaction.createStatement()) {
             transaction.setAutoCommit(false);
             for (int invoice = from; invoice < to; invoice++) {
                 statement.execute("INSERT INTO invoice VALUES (" + invoice + ", 0)");
@@ -201,7 +229,11 @@ class FaultsTest {
     /** The frozen worker wakes only when the other one has settled all invoices, so it may hold none of them. */
     private void freeze(Executable cause, JdbcTemplate jdbc) throws Throwable {
         cause.execute();
-        eventually("the other worker has done all", Duration.ofMinutes(2), () -> jdbc.queryForList("SELECT id FROM invoice WHERE settled = 0"), List::isEmpty);
+        eventually(
+                "the other worker has done all",
+                Duration.ofMinutes(2),
+                () -> jdbc.queryForList("SELECT id FROM invoice WHERE settled = 0"),
+                List::isEmpty);
         orders.clear();
         for (Process worker : workers) {
             signal("CONT", worker);
@@ -223,17 +255,23 @@ class FaultsTest {
 
     /** Restarts the workers that die meanwhile. */
     private void awaitBacklog(DataSource database) {
-        eventually("the backlog is empty", Duration.ofMinutes(3), () -> {
-            for (int worker = 0; worker < workers.size(); worker++) {
-                if (!workers.get(worker).isAlive()) {
-                    workers.set(worker, startWorker());
-                }
-            }
-            try {
-                return new JdbcTemplate(database).queryForList("SELECT id FROM mandate_outbox WHERE state < 4").size();
-            } catch (DataAccessException whileRestarting) {
-                return -1;
-            }
-        }, waiting -> waiting == 0);
+        eventually(
+                "the backlog is empty",
+                Duration.ofMinutes(3),
+                () -> {
+                    for (int worker = 0; worker < workers.size(); worker++) {
+                        if (!workers.get(worker).isAlive()) {
+                            workers.set(worker, startWorker());
+                        }
+                    }
+                    try {
+                        return new JdbcTemplate(database)
+                                .queryForList("SELECT id FROM mandate_outbox WHERE state < 4")
+                                .size();
+                    } catch (DataAccessException whileRestarting) {
+                        return -1;
+                    }
+                },
+                waiting -> waiting == 0);
     }
 }

@@ -1,34 +1,28 @@
 package example.outbox;
 
-import org.springframework.scheduling.annotation.Async;
-import io.mandate.spring.boot.GuardedJob;
+import static io.mandate.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mandate.election.MissedRuns;
-import java.util.Collections;
-import java.util.concurrent.CountDownLatch;
+import io.mandate.election.job.Pieces;
+import io.mandate.outbox.Message;
+import io.mandate.outbox.Outbox;
+import io.mandate.outbox.OutboxHandler;
+import io.mandate.spring.boot.GuardedJob;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.Timeout;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import io.mandate.election.job.Pieces;
-import java.util.concurrent.CompletableFuture;
-import io.mandate.outbox.Outbox;
-import io.mandate.outbox.OutboxAdmin;
-import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.OutboxChecks;
-import io.mandate.outbox.Payloads;
-import io.mandate.outbox.Handler;
-import io.mandate.outbox.Delivery;
-import io.mandate.outbox.Message;
-import io.mandate.outbox.UndeliverableException;
-import java.sql.Connection;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static io.mandate.testkit.Eventually.eventually;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.Transactional;
+
 /** Which handlers start, and what ends their calls. */
 @Tag("integration")
 @Timeout(120)
@@ -61,8 +55,17 @@ class HandlersTest {
 
     @Test
     void aHandlerWhoseReturnProvesNothingFailsTheStartup() {
-        Map.of(InTransaction.class, "@Transactional", Later.class, "@Async", WithAFuture.class, "write it as void", Twice.class, "the same name")
-                .forEach((handler, words) -> assertThatThrownBy(() -> Shop.start(Server.H2.newDatabase(), "", handler)).hasMessageContaining(words));
+        Map.of(
+                        InTransaction.class,
+                        "@Transactional",
+                        Later.class,
+                        "@Async",
+                        WithAFuture.class,
+                        "write it as void",
+                        Twice.class,
+                        "the same name")
+                .forEach((handler, words) -> assertThatThrownBy(() -> Shop.start(Server.H2.newDatabase(), "", handler))
+                        .hasMessageContaining(words));
     }
 
     @Test
@@ -104,25 +107,34 @@ class HandlersTest {
     }
 
     static class BillingJob {
-private final Outbox outbox;
-private final AtomicInteger runs = new AtomicInteger();
+        private final Outbox outbox;
+        private final AtomicInteger runs = new AtomicInteger();
 
-BillingJob(Outbox outbox) { this.outbox = outbox; }
+        BillingJob(Outbox outbox) {
+            this.outbox = outbox;
+        }
 
-int runs() { return runs.get(); }
+        int runs() {
+            return runs.get();
+        }
 
         @GuardedJob(name = "bill", fixedRate = "1s", missedRuns = MissedRuns.LATEST)
         void bill(Pieces pieces) {
-            pieces.once("ada", () -> outbox.send(Message.of(new Shop.Charge(7, "")).withKey("ada")));
-runs.incrementAndGet();
+            pieces.once(
+                    "ada", () -> outbox.send(Message.of(new Shop.Charge(7, "")).withKey("ada")));
+            runs.incrementAndGet();
         }
     }
 
     @Test
     void aPieceOfAJobSends() throws Exception {
         try (var application = Shop.start(Server.H2.newDatabase(), "mandate.outbox.deliver=true", BillingJob.class)) {
-            eventually("three runs have succeeded", () -> application.getBean(BillingJob.class).runs() >= 3);
-            eventually("it is mailed", () -> !application.getBean(Shop.class).receipts.isEmpty());
+            eventually(
+                    "three runs have succeeded",
+                    () -> application.getBean(BillingJob.class).runs() >= 3);
+            eventually(
+                    "it is mailed",
+                    () -> !application.getBean(Shop.class).receipts.isEmpty());
 
             assertThat(application.getBean(Shop.class).settled()).containsExactly(7);
         }

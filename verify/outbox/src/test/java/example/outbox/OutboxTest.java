@@ -1,49 +1,48 @@
 package example.outbox;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import java.util.ArrayList;
-import java.util.concurrent.CountDownLatch;
-import java.time.Duration;
-import java.util.Objects;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import java.time.Instant;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import java.io.IOException;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedClass;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.transaction.support.TransactionTemplate;
-import org.junit.jupiter.api.Tag;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.jdbc.core.JdbcTemplate;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
-import org.junit.jupiter.api.Test;
-import io.mandate.outbox.Outbox;
-import io.mandate.outbox.OutboxAdmin;
-import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.OutboxChecks;
-import io.mandate.outbox.Payloads;
-import io.mandate.outbox.Handler;
-import io.mandate.outbox.Delivery;
-import io.mandate.outbox.Message;
-import io.mandate.outbox.UndeliverableException;
-import java.sql.Connection;
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static io.mandate.testkit.Eventually.eventually;
-import org.junit.jupiter.params.Parameter;
+
+import io.mandate.outbox.Delivery;
+import io.mandate.outbox.Message;
+import io.mandate.outbox.Outbox;
+import io.mandate.outbox.OutboxAdmin;
+import io.mandate.outbox.OutboxChecks;
+import io.mandate.outbox.UndeliverableException;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.sql.Connection;
 import java.sql.DriverManager;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
 @Tag("servers")
 @Timeout(180)
 @ParameterizedClass
@@ -105,25 +104,28 @@ class OutboxTest {
     void aSendNeedsAnOpenTransactionThatMayWrite() {
         List<Throwable> refusals = new ArrayList<>();
         Runnable send = () -> refusals.add(catchThrowable(() -> outbox.send(ONE)));
-        TransactionTemplate readOnly = new TransactionTemplate(Objects.requireNonNull(shop.transactions.getTransactionManager()));
+        TransactionTemplate readOnly =
+                new TransactionTemplate(Objects.requireNonNull(shop.transactions.getTransactionManager()));
         readOnly.setReadOnly(true);
 
         send.run();
         readOnly.executeWithoutResult(_ -> send.run());
-        shop.transactions.executeWithoutResult(_ -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-            @Override
-            public void afterCommit() {
-                send.run();
-            }
+        shop.transactions.executeWithoutResult(
+                _ -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        send.run();
+                    }
 
-            @Override
-            public void afterCompletion(int status) {
-                send.run();
-            }
-        }));
+                    @Override
+                    public void afterCompletion(int status) {
+                        send.run();
+                    }
+                }));
 
         assertThat(refusals).hasSize(4).allMatch(IllegalStateException.class::isInstance);
-        assertThatThrownBy(() -> shop.send(new Shop.Charge(1, "x".repeat(300_000)))).hasMessageContaining("262144");
+        assertThatThrownBy(() -> shop.send(new Shop.Charge(1, "x".repeat(300_000))))
+                .hasMessageContaining("262144");
         assertThatThrownBy(() -> shop.send("text")).hasMessageContaining("no handler");
         assertThat(checks.deliverDue()).isZero();
     }
@@ -150,7 +152,10 @@ class OutboxTest {
     @Test
     void aSecondMessageWithAKeyIsDroppedAndAFutureOneWaits() {
         Message keyed = Message.of(ONE).withKey("invoice-1");
-        shop.send(keyed, keyed, Message.of(new Shop.Charge(2, "")).dueAt(Instant.now().plus(Duration.ofDays(9))));
+        shop.send(
+                keyed,
+                keyed,
+                Message.of(new Shop.Charge(2, "")).dueAt(Instant.now().plus(Duration.ofDays(9))));
         checks.deliverDue();
         assertThat(shop.transactions.<Boolean>execute(_ -> outbox.send(keyed))).isFalse();
         assertThat(shop.settled()).containsExactly(1);
@@ -161,7 +166,7 @@ class OutboxTest {
 
     @ParameterizedTest
     @EnumSource
-    void aReplacedAttemptCompletesNothing(OutboxChecks.Step step) {
+    void aReplacedAttemptCompletesNothing(Delivery.Step step) {
         shop.send(ONE);
         try (OutboxChecks.Call frozen = checks.pauseAt(step)) {
             frozen.replace();
@@ -201,14 +206,23 @@ class OutboxTest {
         assertThatThrownBy(checks::deliverDue).hasMessageContaining("2 of 2");
         shop.send(new Shop.Receipt(3));
         shop.jdbc.update("UPDATE mandate_outbox SET first_call = first_call - ? WHERE state = 1", DAY_MILLIS);
-        shop.jdbc.update("UPDATE mandate_outbox SET due = due - ?, since = since - ? WHERE state = 0", 9 * DAY_MILLIS, 9 * DAY_MILLIS);
+        shop.jdbc.update(
+                "UPDATE mandate_outbox SET due = due - ?, since = since - ? WHERE state = 0",
+                9 * DAY_MILLIS,
+                9 * DAY_MILLIS);
         assertThat(outbox.admin().backlog().getLast().oldest()).isGreaterThanOrEqualTo(Duration.ofDays(9));
         checks.skipWaits().deliverDue();
 
         assertThat(shop.keys).as("calls").hasSize(2);
         assertThat(shop.receipts).as("one that was never attempted").containsExactly(3);
-        assertThat(application.getBean(MeterRegistry.class).get("mandate.outbox.dead").gauge().value()).isEqualTo(2);
-        Map<Boolean, OutboxAdmin.DeadMessage> dead = outbox.admin().dead().stream().collect(Collectors.toMap(OutboxAdmin.DeadMessage::keyMayBeForgotten, each -> each));
+        assertThat(application
+                        .getBean(MeterRegistry.class)
+                        .get("mandate.outbox.dead")
+                        .gauge()
+                        .value())
+                .isEqualTo(2);
+        Map<Boolean, OutboxAdmin.DeadMessage> dead = outbox.admin().dead().stream()
+                .collect(Collectors.toMap(OutboxAdmin.DeadMessage::keyMayBeForgotten, each -> each));
         OutboxAdmin.DeadMessage late = Objects.requireNonNull(dead.get(true));
         assertThat(late.cause()).contains("down");
         assertThatThrownBy(() -> outbox.admin().retry(late.id(), false)).hasMessageContaining("forgotten");
@@ -225,29 +239,43 @@ class OutboxTest {
     @Test
     void aMessageOfANewerVersionWaits() {
         shop.send(ONE, new Shop.Receipt(1));
-        shop.jdbc.update("UPDATE mandate_outbox SET payload = ? WHERE handler = 'charge'", "{\"invoice\":1,\"note\":\"\",\"currency\":\"CHF\"}");
+        shop.jdbc.update(
+                "UPDATE mandate_outbox SET payload = ? WHERE handler = 'charge'",
+                "{\"invoice\":1,\"note\":\"\",\"currency\":\"CHF\"}");
         shop.jdbc.update("UPDATE mandate_outbox SET handler = 'refund' WHERE handler = 'receipt'");
 
         assertThatThrownBy(checks::deliverDue).hasCauseInstanceOf(NoSuchFieldException.class);
 
         assertThat(shop.keys).isEmpty();
-        assertThat(outbox.admin().backlog()).map(each -> each.handler() + each.waiting() + each.dead()).containsExactly("charge10", "refund10");
-        assertThat(shop.jdbc.queryForList("SELECT first_call FROM mandate_outbox", Long.class)).containsOnly(0L);
+        assertThat(outbox.admin().backlog())
+                .map(each -> each.handler() + each.waiting() + each.dead())
+                .containsExactly("charge10", "refund10");
+        assertThat(shop.jdbc.queryForList("SELECT first_call FROM mandate_outbox", Long.class))
+                .containsOnly(0L);
     }
 
     @Test
     void twoInstancesShareABacklogWhileASenderIsOpen() throws Exception {
-        shop.send(IntStream.range(0, 200).mapToObj(invoice -> new Shop.Charge(invoice, "")).toArray());
-        try (var other = Shop.start(url, "mandate.outbox.deliver=true"); Connection open = DriverManager.getConnection(url)) {
+        shop.send(IntStream.range(0, 200)
+                .mapToObj(invoice -> new Shop.Charge(invoice, ""))
+                .toArray());
+        try (var other = Shop.start(url, "mandate.outbox.deliver=true");
+                Connection open = DriverManager.getConnection(url)) {
             open.setAutoCommit(false);
             other.getBean(Outbox.class).send(open, ONE);
             outbox.start();
 
-            eventually("all are mailed", () -> shop.receipts.size() + other.getBean(Shop.class).receipts.size() >= 200);
+            eventually(
+                    "all are mailed",
+                    () -> shop.receipts.size()
+                                    + other.getBean(Shop.class).receipts.size()
+                            >= 200);
             open.rollback();
         }
         assertThat(shop.settled()).hasSize(200).doesNotHaveDuplicates();
-        eventually("no row is left", () -> shop.jdbc.queryForList("SELECT id FROM mandate_outbox").isEmpty());
+        eventually(
+                "no row is left",
+                () -> shop.jdbc.queryForList("SELECT id FROM mandate_outbox").isEmpty());
     }
 
     @Test
@@ -261,13 +289,19 @@ class OutboxTest {
         shop.send(ONE, ONE, ONE, ONE, ONE);
         outbox.start();
 
-        eventually("the leases have been renewed beyond their first end", () -> admin.queryForList("SELECT id FROM mandate_outbox WHERE state = 5 AND due > (SELECT MAX(due) + 2000 FROM mandate_outbox WHERE state = 3)").size() == 4);
+        eventually(
+                "the leases have been renewed beyond their first end",
+                () -> admin.queryForList("SELECT id FROM mandate_outbox WHERE state = 5 AND due > (SELECT"
+                                        + " MAX(due) + 2000 FROM mandate_outbox WHERE state = 3)")
+                                .size()
+                        == 4);
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(outbox::close, Thread::startVirtualThread);
         eventually("it stops", () -> !outbox.isStarted());
         goesOn.countDown();
         stopped.get();
 
         assertThat(shop.settled()).hasSize(4);
-        assertThat(admin.queryForList("SELECT attempt FROM mandate_outbox WHERE state < 5", Integer.class)).containsExactly(0);
+        assertThat(admin.queryForList("SELECT attempt FROM mandate_outbox WHERE state < 5", Integer.class))
+                .containsExactly(0);
     }
 }

@@ -1,30 +1,17 @@
 package example.outbox;
 
-import java.util.EnumMap;
-import java.util.Objects;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import java.io.IOException;
-import org.springframework.jdbc.core.JdbcTemplate;
-import java.util.Map;
-import java.util.concurrent.Callable;
-import io.mandate.outbox.Outbox;
-import io.mandate.outbox.OutboxAdmin;
-import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.OutboxChecks;
-import io.mandate.outbox.Payloads;
-import io.mandate.outbox.Handler;
-import io.mandate.outbox.Delivery;
-import io.mandate.outbox.Message;
-import io.mandate.outbox.UndeliverableException;
-import java.sql.Connection;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static io.mandate.testkit.Eventually.eventually;
-import java.net.URI;
-import io.mandate.fixtures.ServedStore;
 import io.mandate.fixtures.MySqlProcess;
 import io.mandate.fixtures.PgBouncer;
+import io.mandate.fixtures.ServedStore;
+import java.io.IOException;
+import java.net.URI;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
 /** Each database server starts when it is first needed, and ends with this JVM. */
 enum Server {
     H2(() -> "jdbc:h2:mem:shop?"),
@@ -43,7 +30,8 @@ enum Server {
     }
 
     static String behindPgBouncer(String url) throws IOException {
-        PgBouncer pooler = new PgBouncer(URI.create(url.substring("jdbc:".length())).getPort());
+        PgBouncer pooler =
+                new PgBouncer(URI.create(url.substring("jdbc:".length())).getPort());
         Runtime.getRuntime().addShutdownHook(new Thread(pooler::close));
         return pooler.url("postgres");
     }

@@ -1,28 +1,19 @@
 package example.outbox;
 
-import java.util.stream.Stream;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import java.util.List;
-import org.springframework.transaction.support.TransactionTemplate;
-import java.util.Queue;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.context.ConfigurableApplicationContext;
-import io.mandate.outbox.Outbox;
-import io.mandate.outbox.OutboxAdmin;
-import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.OutboxChecks;
-import io.mandate.outbox.Payloads;
-import io.mandate.outbox.Handler;
 import io.mandate.outbox.Delivery;
-import io.mandate.outbox.Message;
-import io.mandate.outbox.UndeliverableException;
-import java.sql.Connection;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static io.mandate.testkit.Eventually.eventually;
+import io.mandate.outbox.Handler;
+import io.mandate.outbox.Outbox;
+import io.mandate.outbox.OutboxHandler;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
+
 /** An application whose handlers do what a test sets. */
 @EnableAutoConfiguration
 class Shop {
@@ -45,8 +36,14 @@ class Shop {
     }
 
     static ConfigurableApplicationContext start(String url, String properties, Class<?>... more) {
-        return new SpringApplicationBuilder(Shop.class).sources(more)
-                .properties("spring.datasource.url=" + url, "spring.application.name=shop", "spring.main.banner-mode=off", "logging.level.root=off", "mandate.outbox.deliver=false")
+        return new SpringApplicationBuilder(Shop.class)
+                .sources(more)
+                .properties(
+                        "spring.datasource.url=" + url,
+                        "spring.application.name=shop",
+                        "spring.main.banner-mode=off",
+                        "logging.level.root=off",
+                        "mandate.outbox.deliver=false")
                 .properties(properties.split(" ", -1))
                 .run();
     }

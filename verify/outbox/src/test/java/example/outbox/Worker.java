@@ -1,30 +1,23 @@
 package example.outbox;
 
 import com.zaxxer.hikari.HikariDataSource;
-import java.time.Duration;
-import java.net.http.HttpClient;
-import java.io.IOException;
-import javax.sql.DataSource;
-import io.mandate.outbox.Outbox;
-import io.mandate.outbox.OutboxAdmin;
-import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.OutboxChecks;
-import io.mandate.outbox.Payloads;
-import io.mandate.outbox.Handler;
 import io.mandate.outbox.Delivery;
-import io.mandate.outbox.Message;
-import io.mandate.outbox.UndeliverableException;
-import java.sql.Connection;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static io.mandate.testkit.Eventually.eventually;
-import tools.jackson.databind.json.JsonMapper;
+import io.mandate.outbox.Handler;
+import io.mandate.outbox.Outbox;
+import io.mandate.outbox.Payloads;
+import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpResponse;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.sql.Statement;
-/** An instance in plain Java that freezes itself at the steps that the service names, and dies of a poisonous message. */
+import java.time.Duration;
+import javax.sql.DataSource;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * An instance in plain Java that freezes itself at the steps that the service names, and dies of a poisonous message.
+ */
 final class Worker {
     static final int THREADS = 8;
 
@@ -39,34 +32,44 @@ final class Worker {
     static Outbox open(DataSource database, String service) {
         JsonMapper json = new JsonMapper();
         Outbox outbox = Outbox.on(database, new Payloads() {
-            @Override
-            public String write(Object payload) {
-                return json.writeValueAsString(payload);
-            }
+                    @Override
+                    public String write(Object payload) {
+                        return json.writeValueAsString(payload);
+                    }
 
-            @Override
-            public <T> T read(String text, Class<T> type) {
-                return json.readValue(text, type);
-            }
-        }).lease(Duration.ofSeconds(3)).open();
-        outbox.add(Handler.of("receipt", Receipt.class, (receipt, delivery) -> call(service + "/receipt/" + receipt.invoice, delivery)).withThreads(THREADS));
+                    @Override
+                    public <T> T read(String text, Class<T> type) {
+                        return json.readValue(text, type);
+                    }
+                })
+                .lease(Duration.ofSeconds(3))
+                .open();
+        outbox.add(Handler.of(
+                        "receipt",
+                        Receipt.class,
+                        (receipt, delivery) -> call(service + "/receipt/" + receipt.invoice, delivery))
+                .withThreads(THREADS));
         return outbox.add(Handler.of("charge", Charge.class, (charge, delivery) -> {
-            String order = call(service + "/charge/" + charge.invoice, delivery);
-            obey(order, "after the call");
-            delivery.completeWith(transaction -> {
-                obey(order, "after the fence");
-                try (Statement statement = transaction.createStatement()) {
-                    statement.execute("UPDATE invoice SET settled = settled + 1 WHERE id = " + charge.invoice);
-                }
-                outbox.send(transaction, new Receipt(charge.invoice));
-                obey(order, "before the commit");
-            });
-            obey(order, "after the commit");
-        }).withThreads(THREADS));
+                    String order = call(service + "/charge/" + charge.invoice, delivery);
+                    obey(order, "after the call");
+                    delivery.completeWith(transaction -> {
+                        obey(order, "after the fence");
+                        try (Statement statement = transaction.createStatement()) {
+                            statement.execute("UPDATE invoice SET settled = settled + 1 WHERE id = " + charge.invoice);
+                        }
+                        outbox.send(transaction, new Receipt(charge.invoice));
+                        obey(order, "before the commit");
+                    });
+                    obey(order, "after the commit");
+                })
+                .withThreads(THREADS));
     }
 
     private static String call(String address, Delivery delivery) throws IOException, InterruptedException {
-        HttpResponse<String> answer = HTTP.send(HttpRequest.newBuilder(URI.create(address + "/" + delivery.idempotencyKey())).build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> answer = HTTP.send(
+                HttpRequest.newBuilder(URI.create(address + "/" + delivery.idempotencyKey()))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
         if (answer.statusCode() != 200) {
             throw new IOException("status " + answer.statusCode());
         } else if (answer.body().equals("die")) {
@@ -77,7 +80,12 @@ final class Worker {
 
     private static void obey(String order, String step) throws IOException, InterruptedException {
         if (order.equals(step)) {
-            new ProcessBuilder("kill", "-STOP", Long.toString(ProcessHandle.current().pid())).start().waitFor();
+            new ProcessBuilder(
+                            "kill",
+                            "-STOP",
+                            Long.toString(ProcessHandle.current().pid()))
+                    .start()
+                    .waitFor();
         }
     }
 

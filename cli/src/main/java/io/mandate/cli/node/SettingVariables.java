@@ -19,7 +19,9 @@ final class SettingVariables {
     /** Variables of the launcher and of the client commands, which are not settings of a node. */
     private static final Set<String> OTHERS = Set.of(
             "MANDATE_ENDPOINTS",
-            "MANDATE_STORE", "MANDATE_RUN", "MANDATE_CONSOLE_TOKEN",
+            "MANDATE_STORE",
+            "MANDATE_RUN",
+            "MANDATE_CONSOLE_TOKEN",
             "MANDATE_DRIVERS",
             "MANDATE_JAVA_OPTS",
             "MANDATE_DEFAULT_JAVA_OPTS",
@@ -41,7 +43,8 @@ final class SettingVariables {
         boolean inKubernetes = environment.containsKey("KUBERNETES_SERVICE_HOST");
         new TreeMap<>(environment).forEach((variable, value) -> {
             boolean isOwn = variable.startsWith("MANDATE_")
-                    && !OTHERS.contains(variable) && !variable.matches("MANDATE_(JDBC|CASSANDRA|MONGODB)_(USER|PASSWORD|PASSWORD_FILE)")
+                    && !OTHERS.contains(variable)
+                    && !variable.matches("MANDATE_(JDBC|CASSANDRA|MONGODB)_(USER|PASSWORD|PASSWORD_FILE)")
                     && !TermVariables.NAMES.contains(variable)
                     && !SecurityOptions.VARIABLES.contains(variable);
             if ((!isOwn && !variable.startsWith("ETCD_"))

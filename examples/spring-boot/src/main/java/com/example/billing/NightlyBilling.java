@@ -1,7 +1,7 @@
 package com.example.billing;
 
-import io.mandate.outbox.Outbox;
 import io.mandate.election.Run;
+import io.mandate.outbox.Outbox;
 import io.mandate.spring.boot.GuardedJob;
 import java.time.ZoneOffset;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -11,9 +11,11 @@ import org.springframework.stereotype.Component;
 @Component
 class NightlyBilling {
     private final JdbcClient database;
-private final Outbox outbox;
+    private final Outbox outbox;
 
-    NightlyBilling(JdbcClient database, Outbox outbox) { this.database = database; this.outbox = outbox;
+    NightlyBilling(JdbcClient database, Outbox outbox) {
+        this.database = database;
+        this.outbox = outbox;
     }
 
     /** The parameter is optional. Here it lets the table show which instance has run each slot. */
@@ -29,6 +31,6 @@ private final Outbox outbox;
                         run.term().candidate(),
                         run.term().token())
                 .update();
-outbox.send(new Payments.Charge(run.slot()));
+        outbox.send(new Payments.Charge(run.slot()));
     }
 }

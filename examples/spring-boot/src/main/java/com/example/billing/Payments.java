@@ -1,14 +1,15 @@
 package com.example.billing;
 
+import io.mandate.outbox.Delivery;
 import io.mandate.outbox.Outbox;
 import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.Delivery;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
-import java.time.Instant;
-import java.time.ZoneOffset;
+
 /** Charges each bill and mails its receipt. The lines in the log stand for the calls to two other services. */
 @Component
 class Payments {
@@ -30,7 +31,9 @@ class Payments {
     void charge(Charge charge, Delivery delivery) {
         LOG.info("Charging the bill of {} with the key {}", charge.night(), delivery.idempotencyKey());
         delivery.complete(() -> {
-            database.sql("INSERT INTO payment (slot) VALUES (?)").param(charge.night().atOffset(ZoneOffset.UTC)).update();
+            database.sql("INSERT INTO payment (slot) VALUES (?)")
+                    .param(charge.night().atOffset(ZoneOffset.UTC))
+                    .update();
             outbox.send(new Receipt(charge.night()));
         });
     }

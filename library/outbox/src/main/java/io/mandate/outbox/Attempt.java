@@ -1,23 +1,19 @@
 package io.mandate.outbox;
 
-import java.util.Objects;
-import java.time.Duration;
-import java.util.List;
-import org.slf4j.Logger;
-import org.jspecify.annotations.Nullable;
-import java.sql.SQLException;
-import java.util.function.Consumer;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.outbox.internal.table.Claim;
+import io.mandate.outbox.internal.table.Outcomes;
+import io.mandate.outbox.internal.table.State;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
 /** One call of a handler, on a thread of its own. Other threads read its outcome once it has ended. */
 final class Attempt implements Delivery {
     private static final Logger LOG = Parts.LOG;
@@ -35,7 +31,10 @@ final class Attempt implements Delivery {
     }
 
     /** @param next what to store, unless the message is done */
-    record Outcome(Result result, Outcomes.@Nullable Next next, @Nullable Throwable failure) {}
+    record Outcome(
+            Result result,
+            Outcomes.@Nullable Next next,
+            @Nullable Throwable failure) {}
 
     final Lane lane;
     final Claim claim;
@@ -44,7 +43,7 @@ final class Attempt implements Delivery {
     final long claimedNanos;
 
     private final Parts parts;
-    private final Consumer<OutboxChecks.Step> steps;
+    private final Consumer<Delivery.Step> steps;
     private final Thread thread;
     private volatile @Nullable Outcome outcome;
     private boolean isCompleted;
@@ -54,19 +53,28 @@ final class Attempt implements Delivery {
      * @param steps is told of each step, on the attempt's thread
      * @param ended gets the attempt when it has its outcome
      */
-    Attempt(Parts parts, Lane lane, Claim claim, long claimedNanos, Consumer<OutboxChecks.Step> steps, Consumer<Attempt> ended) {
+    Attempt(
+            Parts parts,
+            Lane lane,
+            Claim claim,
+            long claimedNanos,
+            Consumer<Delivery.Step> steps,
+            Consumer<Attempt> ended) {
         this.parts = parts;
         this.lane = lane;
         this.claim = claim;
         this.claimedNanos = claimedNanos;
         this.steps = steps;
-        this.thread = Thread.ofVirtual().name("outbox-" + lane.handler.name()).inheritInheritableThreadLocals(false).unstarted(() -> {
-            try {
-                outcome = deliver(lane.handler);
-            } finally {
-                ended.accept(this);
-            }
-        });
+        this.thread = Thread.ofVirtual()
+                .name("outbox-" + lane.handler.name())
+                .inheritInheritableThreadLocals(false)
+                .unstarted(() -> {
+                    try {
+                        outcome = deliver(lane.handler);
+                    } finally {
+                        ended.accept(this);
+                    }
+                });
         thread.setContextClassLoader(parts.loader());
     }
 
@@ -83,7 +91,8 @@ final class Attempt implements Delivery {
     }
 
     boolean isOverdue(long nowNanos) {
-        return outcome == null && nowNanos - claimedNanos > lane.handler.timeLimit().toNanos();
+        return outcome == null
+                && nowNanos - claimedNanos > lane.handler.timeLimit().toNanos();
     }
 
     private Outcome givenBack() {
@@ -105,7 +114,7 @@ final class Attempt implements Delivery {
             return givenBack();
         }
         try {
-            steps.accept(OutboxChecks.Step.BEFORE_CALL);
+            steps.accept(Delivery.Step.BEFORE_CALL);
             handler.work().handle(payload, this);
             return returned();
         } catch (Throwable failure) {
@@ -119,20 +128,32 @@ final class Attempt implements Delivery {
         } else if (failedCompletion != null) {
             throw failedCompletion;
         } else if (Thread.currentThread().isInterrupted()) {
-            throw new OutboxException("the handler was interrupted, by its time limit or a shutdown, and has returned without completing", null);
+            throw new OutboxException(
+                    "the handler was interrupted, by its time limit or a shutdown, and has returned without completing",
+                    null);
         }
-        steps.accept(OutboxChecks.Step.BEFORE_COMPLETION);
+        steps.accept(Delivery.Step.BEFORE_COMPLETION);
         return new Outcome(Result.RETURNED, null, null);
     }
 
     private Outcome threw(Throwable failure) {
         if (isCompleted) {
-            LOG.warn("outbox-handler-failed-after-completion handler={} message={}", lane.handler.name(), claim.id(), failure);
+            LOG.warn(
+                    "outbox-handler-failed-after-completion handler={} message={}",
+                    lane.handler.name(),
+                    claim.id(),
+                    failure);
             return new Outcome(Result.COMPLETED, null, failure);
         }
         Outcomes.Next next = Retries.afterFailure(claim, Duration.ofNanos(System.nanoTime() - claimedNanos), failure);
-        LOG.warn("outbox-call-failed handler={} message={} attempt={}", lane.handler.name(), claim.id(), claim.attempt(), failure);
-        return new Outcome(failure instanceof UndeliverableException ? Result.UNDELIVERABLE : Result.FAILED, next, failure);
+        LOG.warn(
+                "outbox-call-failed handler={} message={} attempt={}",
+                lane.handler.name(),
+                claim.id(),
+                claim.attempt(),
+                failure);
+        return new Outcome(
+                failure instanceof UndeliverableException ? Result.UNDELIVERABLE : Result.FAILED, next, failure);
     }
 
     @Override
@@ -149,7 +170,8 @@ final class Attempt implements Delivery {
     public void complete(Runnable work) {
         completeWith(_ -> {
             if (parts.transactions() instanceof PlainTransactions) {
-                throw new IllegalStateException("without a framework, the work needs the transaction's connection: use completeWith");
+                throw new IllegalStateException(
+                        "without a framework, the work needs the transaction's connection: use completeWith");
             }
             work.run();
         });
@@ -160,14 +182,16 @@ final class Attempt implements Delivery {
         if (Thread.currentThread() != thread || isCompleted) {
             throw new IllegalStateException("complete a message once, on the thread of its handler");
         }
-        steps.accept(OutboxChecks.Step.BEFORE_COMPLETION);
+        steps.accept(Delivery.Step.BEFORE_COMPLETION);
         for (int tries = 1; !isCompleted; tries++) {
             try {
                 parts.transactions().inNew(List.of(this::passFence, work, this::confirm));
                 isCompleted = true;
             } catch (Exception failure) {
                 if (tries == COMPLETIONS_MAX || !SqlFailures.isConflict(failure)) {
-                    failedCompletion = failure instanceof RuntimeException unchecked ? unchecked : OutboxException.of("the completion has failed", failure);
+                    failedCompletion = failure instanceof RuntimeException unchecked
+                            ? unchecked
+                            : OutboxException.of("the completion has failed", failure);
                     throw failedCompletion;
                 }
             }
@@ -176,19 +200,23 @@ final class Attempt implements Delivery {
 
     private void passFence(Connection transaction) throws SQLException {
         if (!parts.outcomes().complete(transaction, claim)) {
-            throw new OutboxException("attempt " + claim.attempt() + " of message " + claim.id() + " has lost its lease, or its transaction is in another database than the outbox, so it writes nothing", null);
+            throw new OutboxException(
+                    "attempt " + claim.attempt() + " of message " + claim.id()
+                            + " has lost its lease, or its transaction is in another database than the"
+                            + " outbox, so it writes nothing",
+                    null);
         }
     }
 
     private void confirm(Connection transaction) throws SQLException {
         parts.outcomes().requireCompleted(transaction, claim);
-        steps.accept(OutboxChecks.Step.BEFORE_COMMIT);
+        steps.accept(Delivery.Step.BEFORE_COMMIT);
     }
 
     /** Stores the outcome, unless the handler has returned: those are stored together. */
     void storeUnlessReturned(Connection connection) throws SQLException {
         Outcomes.Next next = outcome().next();
-if (next != null) {
+        if (next != null) {
             parts.outcomes().put(connection, claim, next);
             if (next.state() == State.DEAD) {
                 LOG.error("outbox-message-dead handler={} message={}", lane.handler.name(), claim.id());

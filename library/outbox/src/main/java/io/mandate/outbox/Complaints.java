@@ -1,22 +1,13 @@
 package io.mandate.outbox;
 
+import io.mandate.election.internal.jobs.rules.FailureText;
 import io.mandate.election.spi.retry.LogText;
+import java.sql.SQLException;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.Map;
-import java.sql.SQLException;
 import org.slf4j.Logger;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
-import io.mandate.election.internal.jobs.rules.FailureText;
+
 /** Logs each trouble that comes back with every poll at most once a minute. Thread-safe. */
 final class Complaints {
     private static final Logger LOG = Parts.LOG;
@@ -39,13 +30,17 @@ final class Complaints {
     void ofPayload(Attempt attempt, Throwable failure) {
         String handler = attempt.lane.handler.name();
         if (isDue("/" + handler)) {
-            String cause = failure instanceof NoSuchFieldException ? "it has a field that this version lacks" : failure.getClass().getName();
-            LOG.warn("outbox-message-unreadable handler={} message={} cause=\"{}\"", handler, attempt.claim.id(), cause);
+            String cause = failure instanceof NoSuchFieldException
+                    ? "it has a field that this version lacks"
+                    : failure.getClass().getName();
+            LOG.warn(
+                    "outbox-message-unreadable handler={} message={} cause=\"{}\"", handler, attempt.claim.id(), cause);
         }
     }
 
     private boolean isDue(String trouble) {
         Long nowNanos = System.nanoTime();
-        return nowNanos.equals(loggedNanos.merge(trouble, nowNanos, (last, now) -> now - last < TimeUnit.MINUTES.toNanos(1) ? last : now));
+        return nowNanos.equals(loggedNanos.merge(
+                trouble, nowNanos, (last, now) -> now - last < TimeUnit.MINUTES.toNanos(1) ? last : now));
     }
 }

@@ -1,33 +1,28 @@
 package io.mandate.outbox;
 
-import java.util.LinkedHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.Iterator;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.ArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.Objects;
-import java.util.Collection;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.time.Duration;
-import java.util.SequencedMap;
-import java.util.List;
-import java.util.Optional;
-import java.sql.SQLException;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Semaphore;
-import java.util.Set;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.outbox.internal.table.Claim;
+import io.mandate.outbox.internal.table.Claims;
+import io.mandate.outbox.internal.table.State;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
 /**
  * Delivers messages from a start of the outbox to its stop. One thread stores the outcomes of the attempts that have
  * ended, and then claims a message for each free place. So nothing is claimed that does not begin at once, and a fault
@@ -36,8 +31,11 @@ import io.mandate.election.internal.jdbc.sql.SqlFailures;
 final class Dispatcher {
     private static final long PEEK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The first attempt to end waits for others as long as a claim takes, up to this, so that one statement serves many. */
-private static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
+    /**
+     * The first attempt to end waits for others as long as a claim takes, up to this, so that one statement serves
+     * many.
+     */
+    private static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
 
     /** How soon the table is polled after a send whose commit is not seen. Each further pause is twice as long. */
     private static final long FOLLOW_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -54,7 +52,11 @@ private static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
     /** Each handler's lanes, in the order of {@link State#WAITING}. */
     private final SequencedMap<String, List<Lane>> lanes = new LinkedHashMap<>();
 
-    private final Thread thread = Thread.ofPlatform().name("outbox").daemon().inheritInheritableThreadLocals(false).unstarted(this::run);
+    private final Thread thread = Thread.ofPlatform()
+            .name("outbox")
+            .daemon()
+            .inheritInheritableThreadLocals(false)
+            .unstarted(this::run);
     private final Semaphore news = new Semaphore(0);
     private final Set<Attempt> running = ConcurrentHashMap.newKeySet();
     private final BlockingQueue<Attempt> ended = new LinkedBlockingQueue<>();
@@ -66,12 +68,14 @@ private static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
     private final List<Attempt> unstored = new ArrayList<>();
     private long peekNanos = System.nanoTime();
     private long peekPauseNanos = PEEK_NANOS;
-private long gatherNanos;
+    private long gatherNanos;
 
     Dispatcher(Parts parts, Collection<Handler<?>> handlers) {
         this.parts = parts;
         this.leases = new LeaseKeeper(parts, complaints);
-        handlers.forEach(handler -> lanes.put(handler.name(), State.WAITING.stream().map(state -> new Lane(handler, state)).toList()));
+        handlers.forEach(handler -> lanes.put(
+                handler.name(),
+                State.WAITING.stream().map(state -> new Lane(handler, state)).toList()));
         thread.start();
     }
 
@@ -125,7 +129,9 @@ private long gatherNanos;
         long nowNanos = System.nanoTime();
         for (Attempt next = ended.poll(); next != null; ) {
             noteEnd(next, nowNanos);
-            next = running.isEmpty() ? null : ended.poll(nowNanos + gatherNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            next = running.isEmpty()
+                    ? null
+                    : ended.poll(nowNanos + gatherNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
         for (String handler : List.copyOf(committed)) {
             committed.remove(handler);
@@ -152,7 +158,9 @@ private long gatherNanos;
             case FAILED -> lane.failed(nowNanos);
             case UNREADABLE -> {
                 complaints.ofPayload(attempt, Objects.requireNonNull(outcome.failure()));
-                lanesOf(lane.handler.name()).get(State.WAITING.indexOf(State.RETRY)).failed(nowNanos);
+                lanesOf(lane.handler.name())
+                        .get(State.WAITING.indexOf(State.RETRY))
+                        .failed(nowNanos);
             }
             case UNDELIVERABLE, NOT_CALLED -> {}
         }
@@ -168,21 +176,31 @@ private long gatherNanos;
     }
 
     /**
-     * Returns the lanes that may claim, those of retries first. A suspect runs alone: while one is due, the instance lets
-     * its calls end and begins no others.
+     * Returns the lanes that may claim, those of retries first. A suspect runs alone: while one is due, the instance
+     * lets its calls end and begins no others.
      */
     private List<Lane> admitted(long nowNanos) {
-        List<Lane> all = lanes.values().stream().flatMap(its -> (its.getFirst().handler.threads() > 1 ? its.reversed() : its).stream()).toList();
-        List<Attempt> live = running.stream().filter(attempt -> !attempt.isOverdue(nowNanos)).toList();
-        Optional<Lane> suspect = all.stream().filter(lane -> lane.state == State.SUSPECT && lane.nanosUntilReady(nowNanos) <= 0 && placesOf(lane) > 0).findFirst();
+        List<Lane> all = lanes.values().stream()
+                .flatMap(its -> (its.getFirst().handler.threads() > 1 ? its.reversed() : its).stream())
+                .toList();
+        List<Attempt> live =
+                running.stream().filter(attempt -> !attempt.isOverdue(nowNanos)).toList();
+        Optional<Lane> suspect = all.stream()
+                .filter(lane ->
+                        lane.state == State.SUSPECT && lane.nanosUntilReady(nowNanos) <= 0 && placesOf(lane) > 0)
+                .findFirst();
         if (isStopping || live.stream().anyMatch(attempt -> attempt.lane.state == State.SUSPECT)) {
             return List.of();
         }
-        return suspect.map(lane -> live.isEmpty() ? List.of(lane) : List.<Lane>of()).orElse(all);
+        return suspect.map(lane -> live.isEmpty() ? List.of(lane) : List.<Lane>of())
+                .orElse(all);
     }
 
     private int placesOf(Lane lane) {
-        int free = lane.handler.threads() - lanesOf(lane.handler.name()).stream().mapToInt(each -> each.running).sum();
+        int free = lane.handler.threads()
+                - lanesOf(lane.handler.name()).stream()
+                        .mapToInt(each -> each.running)
+                        .sum();
         return switch (lane.state) {
             case RETRY -> Math.min(free, Math.max(1, lane.handler.threads() / PART_OF_RETRIES) - lane.running);
             case SUSPECT -> Math.min(free, 1);
@@ -228,7 +246,7 @@ private long gatherNanos;
         Claims.Claimed claimed = parts.claims().claim(connection, lane.wanted(placesOf(lane)), returned());
         forgetReturned();
         gatherNanos = Math.min(System.nanoTime() - sentNanos, GATHER_NANOS_MAX);
-lane.claimed(claimed, sentNanos);
+        lane.claimed(claimed, sentNanos);
         for (Claim claim : claimed.claims()) {
             Attempt attempt = new Attempt(parts, lane, claim, sentNanos, _ -> {}, this::end);
             running.add(attempt);

@@ -1,16 +1,8 @@
 package io.mandate.outbox;
 
-import java.time.Duration;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
 import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+import java.time.Duration;
+
 /**
  * The code that makes the call for each message of one class, for an application without Spring.
  *
@@ -33,11 +25,15 @@ public record Handler<T>(String name, Class<T> type, Work<T> work, int threads, 
     /** Checks the bounds. */
     public Handler {
         if (!name.matches("[A-Za-z0-9][\\w.-]{0,99}")) {
-            throw new IllegalArgumentException("'" + name + "' is no name of a handler: use 1 to 100 letters, digits, dots, hyphens and underscores of ASCII, and begin with a letter or a digit");
+            throw new IllegalArgumentException("'" + name
+                    + "' is no name of a handler: use 1 to 100 letters, digits, dots, hyphens and"
+                    + " underscores of ASCII, and begin with a letter or a digit");
         } else if (threads < 1 || threads > THREADS_MAX) {
-            throw new IllegalArgumentException("handler '" + name + "' has " + threads + " threads: choose 1 to " + THREADS_MAX);
+            throw new IllegalArgumentException(
+                    "handler '" + name + "' has " + threads + " threads: choose 1 to " + THREADS_MAX);
         }
-        Bounds.require("the time limit of handler '" + name + "'", timeLimit, Duration.ofSeconds(1), Duration.ofHours(1));
+        Bounds.require(
+                "the time limit of handler '" + name + "'", timeLimit, Duration.ofSeconds(1), Duration.ofHours(1));
     }
 
     /** Returns a handler with four threads and a time limit of five minutes. */

@@ -1,24 +1,17 @@
 package io.mandate.outbox;
 
-import java.util.concurrent.TimeUnit;
-import java.util.OptionalLong;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
 import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+import io.mandate.outbox.internal.table.State;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
 /**
  * What an instance knows of one handler's messages in one waiting state, and how many of them it may call. Pure: the
  * time is an argument. Confined to the dispatcher.
  *
  * <p>After some failures in a row, the service counts as down, and the lane makes only single calls with pauses between
- * them. The failures may also be those of bad messages. So from then on the lane takes the newest and the oldest message in
- * turn, until it is empty, and a good message need not wait behind the bad ones.
+ * them. The failures may also be those of bad messages. So from then on the lane takes the newest and the oldest
+ * message in turn, until it is empty, and a good message need not wait behind the bad ones.
  */
 final class Lane {
     private static final int FAILURES_MAX = 5;
@@ -47,7 +40,9 @@ final class Lane {
     /** Notes when the first message is due, by the database's clock. */
     void saw(long dueMillis, long nowMillis, long nowNanos) {
         fromMillis = dueMillis <= nowMillis ? dueMillis : 0;
-        dueNanos = dueMillis - nowMillis > TimeUnit.MINUTES.toMillis(1) ? OptionalLong.empty() : OptionalLong.of(nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.max(0, dueMillis - nowMillis)));
+        dueNanos = dueMillis - nowMillis > TimeUnit.MINUTES.toMillis(1)
+                ? OptionalLong.empty()
+                : OptionalLong.of(nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.max(0, dueMillis - nowMillis)));
     }
 
     /** Notes that this instance may have committed a message. */
@@ -57,7 +52,9 @@ final class Lane {
 
     /** Returns how long it is until the lane has a message to call; {@link Long#MAX_VALUE} if it knows none. */
     long nanosUntilReady(long nowNanos) {
-        return dueNanos.isEmpty() ? Long.MAX_VALUE : Math.max(dueNanos.getAsLong() - nowNanos, isDown() ? probeNanos - nowNanos : 0);
+        return dueNanos.isEmpty()
+                ? Long.MAX_VALUE
+                : Math.max(dueNanos.getAsLong() - nowNanos, isDown() ? probeNanos - nowNanos : 0);
     }
 
     Claims.Wanted wanted(int free) {

@@ -1,26 +1,21 @@
 package io.mandate.outbox;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Executors;
-import java.util.Map;
-import org.slf4j.Logger;
-import java.util.concurrent.ScheduledExecutorService;
-import java.sql.SQLException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.mandate.outbox.internal.table.State;
 import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
 import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
+import io.mandate.outbox.internal.table.State;
 import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+
 /**
- * Keeps the leases of this instance's attempts up to their time limits, on a thread of its own. On another, it takes back
- * the messages whose leases have run out on any instance. Thread-safe.
+ * Keeps the leases of this instance's attempts up to their time limits, on a thread of its own. On another, it takes
+ * back the messages whose leases have run out on any instance. Thread-safe.
  */
 final class LeaseKeeper implements AutoCloseable {
     private static final Logger LOG = Parts.LOG;
@@ -35,7 +30,11 @@ final class LeaseKeeper implements AutoCloseable {
     /** The attempts whose outcome is not stored yet, each with the time of its last renewal. */
     private final Map<Attempt, Long> held = new ConcurrentHashMap<>();
 
-    private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("outbox-leases").daemon().inheritInheritableThreadLocals(false).factory());
+    private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform()
+            .name("outbox-leases")
+            .daemon()
+            .inheritInheritableThreadLocals(false)
+            .factory());
     private final AtomicBoolean isTicking = new AtomicBoolean();
     private final AtomicBoolean isTidying = new AtomicBoolean();
 
@@ -62,7 +61,9 @@ final class LeaseKeeper implements AutoCloseable {
     private void tick() {
         long nowNanos = System.nanoTime();
         long pauseNanos = parts.leases().lease().toNanos() / RENEWALS_PER_LEASE;
-        for (Attempt overdue : held.keySet().stream().filter(attempt -> attempt.isOverdue(nowNanos)).toList()) {
+        for (Attempt overdue : held.keySet().stream()
+                .filter(attempt -> attempt.isOverdue(nowNanos))
+                .toList()) {
             LOG.warn("outbox-call-timed-out handler={} message={}", overdue.lane.handler.name(), overdue.claim.id());
             release(overdue);
             overdue.interrupt();

@@ -1,24 +1,15 @@
 package io.mandate.outbox;
 
-import java.util.Objects;
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+
 /**
  * A payload with a key or a due time, for {@link Outbox#send}.
  *
  * @param key null if the message has none
  * @param due the earliest time of its call, by the database's clock
- * @apiNote For applications with jobs.
+ * @apiNote For applications.
  */
 public record Message(Object payload, @Nullable String key, Instant due) {
     private static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
@@ -39,8 +30,8 @@ public record Message(Object payload, @Nullable String key, Instant due) {
     }
 
     /**
-     * Returns this message with a key. A second message of the same handler and key is dropped, until the first has been
-     * finished for a week. Only a hash of the key is stored.
+     * Returns this message with a key. A second message of the same handler and key is dropped, until the first has
+     * been finished for a week. Only a hash of the key is stored.
      */
     public Message withKey(String key) {
         return new Message(payload, Objects.requireNonNull(key, "the key of a message"), due);

@@ -1,29 +1,26 @@
 package io.mandate.outbox;
 
-import java.util.Comparator;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.sql.SQLException;
-import javax.sql.DataSource;
-import java.util.function.Consumer;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
 import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
 import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
+import io.mandate.outbox.internal.table.Outcomes;
+import io.mandate.outbox.internal.table.Sends;
+import io.mandate.outbox.internal.table.Table;
 import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Calls another service if and only if a transaction has committed. {@link #send} stores a message in that transaction, and
- * any instance then passes it to its handler, until the handler succeeds. A call may be repeated after a fault, always with
- * the same {@linkplain Delivery#idempotencyKey key}. Messages have no order.
+ * Calls another service if and only if a transaction has committed. {@link #send} stores a message in that transaction,
+ * and any instance then passes it to its handler, until the handler succeeds. A call may be repeated after a fault,
+ * always with the same {@linkplain Delivery#idempotencyKey key}. Messages have no order.
  *
  * <p>In Spring Boot this is a bean, and handlers are methods with {@link OutboxHandler}. This class is thread-safe.
  *
@@ -64,21 +61,28 @@ public final class Outbox implements AutoCloseable {
             this.transactions = new PlainTransactions(source);
         }
 
-        /** Sets for how long a dead or frozen instance keeps its messages, from a second to an hour; by default 30 s. */
+        /**
+         * Sets for how long a dead or frozen instance keeps its messages, from a second to an hour; by default 30 s.
+         */
         public Builder lease(Duration lease) {
             this.lease = Bounds.require("the outbox's lease", lease, Duration.ofSeconds(1), Duration.ofHours(1));
             return this;
         }
 
-        /** Sets for how long the key of a finished message drops further ones, from a minute to 10 years; by default a week. */
+        /**
+         * Sets for how long the key of a finished message drops further ones, from a minute to 10 years; by default a
+         * week.
+         */
         public Builder keysKept(Duration time) {
-            this.keysKept = Bounds.require("the time for which the outbox keeps keys", time, Duration.ofMinutes(1), Duration.ofDays(3_653));
+            this.keysKept = Bounds.require(
+                    "the time for which the outbox keeps keys", time, Duration.ofMinutes(1), Duration.ofDays(3_653));
             return this;
         }
 
         /** Sets for how long a stop lets calls finish, from a second to an hour; by default 25 s. */
         public Builder drainTimeout(Duration timeout) {
-            this.drainTimeout = Bounds.require("the outbox's drain timeout", timeout, Duration.ofSeconds(1), Duration.ofHours(1));
+            this.drainTimeout =
+                    Bounds.require("the outbox's drain timeout", timeout, Duration.ofSeconds(1), Duration.ofHours(1));
             return this;
         }
 
@@ -104,7 +108,16 @@ public final class Outbox implements AutoCloseable {
                 Table table = Table.open(source, createsTable);
                 Outcomes outcomes = new Outcomes(table, keysKept);
                 ClassLoader loader = Thread.currentThread().getContextClassLoader();
-                return new Outbox(new Parts(table, new Claims(table, outcomes, lease), outcomes, new Leases(table, outcomes, lease), new PayloadText(payloads), transactions, loader), drainTimeout);
+                return new Outbox(
+                        new Parts(
+                                table,
+                                new Claims(table, outcomes, lease),
+                                outcomes,
+                                new Leases(table, outcomes, lease),
+                                new PayloadText(payloads),
+                                transactions,
+                                loader),
+                        drainTimeout);
             } catch (SQLException failure) {
                 throw OutboxException.of("the outbox cannot use its database", failure);
             }
@@ -118,11 +131,13 @@ public final class Outbox implements AutoCloseable {
      */
     public synchronized Outbox add(Handler<?> handler) {
         if (dispatcher != null || handlers.size() == HANDLERS_MAX) {
-            throw new IllegalStateException("an outbox takes up to " + HANDLERS_MAX + " handlers, and only before its start");
+            throw new IllegalStateException(
+                    "an outbox takes up to " + HANDLERS_MAX + " handlers, and only before its start");
         }
         for (Handler<?> other : handlers.values()) {
             if (other.name().equals(handler.name()) || other.type() == handler.type()) {
-                throw new IllegalArgumentException("the handlers '" + other.name() + "' and '" + handler.name() + "' have the same name or the same class of payloads: give each its own");
+                throw new IllegalArgumentException("the handlers '" + other.name() + "' and '" + handler.name()
+                        + "' have the same name or the same class of payloads: give each its own");
             }
         }
         handlers.put(handler.type(), handler);
@@ -162,7 +177,8 @@ public final class Outbox implements AutoCloseable {
         Class<?> type = whole(message).payload().getClass();
         Handler<?> handler = handlers.get(type);
         if (handler == null) {
-            throw new IllegalArgumentException("the outbox has no handler whose parameter is exactly " + type.getName() + ": add one, and send only once the application has all its beans");
+            throw new IllegalArgumentException("the outbox has no handler whose parameter is exactly " + type.getName()
+                    + ": add one, and send only once the application has all its beans");
         }
         return handler.name();
     }
@@ -172,15 +188,24 @@ public final class Outbox implements AutoCloseable {
         String payload = parts.payloads().write(message.payload());
         try {
             if (transaction.getAutoCommit()) {
-                throw new IllegalStateException("the connection has auto-commit on: send within the transaction that decides on the message");
+                throw new IllegalStateException(
+                        "the connection has auto-commit on: send within the transaction that decides on the message");
             }
-            return new Sends(parts.table()).add(transaction, handler, payload, message.key(), message.due().toEpochMilli());
+            return new Sends(parts.table())
+                    .add(
+                            transaction,
+                            handler,
+                            payload,
+                            message.key(),
+                            message.due().toEpochMilli());
         } catch (SQLException failure) {
             throw OutboxException.of("the message was not stored", failure);
         }
     }
 
-    /** Begins to deliver messages on this instance, unless it does already. An outbox that is not started only sends. */
+    /**
+     * Begins to deliver messages on this instance, unless it does already. An outbox that is not started only sends.
+     */
     public synchronized void start() {
         if (dispatcher == null) {
             dispatcher = new Dispatcher(parts, handlers());
@@ -193,7 +218,9 @@ public final class Outbox implements AutoCloseable {
     }
 
     List<Handler<?>> handlers() {
-        return handlers.values().stream().sorted(Comparator.comparing(Handler::name)).toList();
+        return handlers.values().stream()
+                .sorted(Comparator.comparing(Handler::name))
+                .toList();
     }
 
     /** Returns what operators see and decide. */
@@ -201,7 +228,9 @@ public final class Outbox implements AutoCloseable {
         return new OutboxAdmin(parts);
     }
 
-    /** Stops the delivery, and waits for the calls in progress up to the drain timeout. The outbox may be started again. */
+    /**
+     * Stops the delivery, and waits for the calls in progress up to the drain timeout. The outbox may be started again.
+     */
     @Override
     public synchronized void close() {
         Dispatcher started = dispatcher;

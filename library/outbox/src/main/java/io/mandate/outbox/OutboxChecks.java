@@ -1,40 +1,24 @@
 package io.mandate.outbox;
 
-import java.util.ArrayList;
+import io.mandate.outbox.internal.table.Claim;
+import io.mandate.outbox.internal.table.State;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.CompletableFuture;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Delivers the messages of an outbox when a test says so. The outbox must not be started; in Spring Boot, set
- * {@code mandate.outbox.deliver=false}. The handlers run on other threads, so they see only what the test has committed.
+ * {@code mandate.outbox.deliver=false}. The handlers run on other threads, so they see only what the test has
+ * committed.
  *
- * @apiNote For applications with jobs.
+ * @apiNote For applications.
  */
 public final class OutboxChecks {
     private static final int CALLS_MAX = 100_000;
     private static final Duration EVICTION_MAX = Duration.ofSeconds(30);
-
-    /** Where a handler can be paused. */
-    public enum Step {
-        /** The message is claimed, and its handler has not begun. */
-        BEFORE_CALL,
-        /** The handler has called {@link Delivery#complete}, or has returned without it. */
-        BEFORE_COMPLETION,
-        /** The work within {@link Delivery#complete} has written, and its transaction is open. */
-        BEFORE_COMMIT
-    }
 
     private final Outbox outbox;
     private final Parts parts;
@@ -47,7 +31,8 @@ public final class OutboxChecks {
     /** Returns the checks of an outbox that is not started. */
     public static OutboxChecks of(Outbox outbox) {
         if (outbox.isStarted()) {
-            throw new IllegalStateException("the outbox delivers by itself, and would race with the test: set mandate.outbox.deliver=false, or do not start it");
+            throw new IllegalStateException("the outbox delivers by itself, and would race with the test: set"
+                    + " mandate.outbox.deliver=false, or do not start it");
         }
         return new OutboxChecks(outbox);
     }
@@ -55,7 +40,8 @@ public final class OutboxChecks {
     /**
      * Delivers all due messages one by one, also those that their handlers send, and returns how many there were.
      *
-     * @throws AssertionError at the end, with the first failure of a handler as its cause. That message waits for its retry
+     * @throws AssertionError at the end, with the first failure of a handler as its cause. That message waits for its
+     *     retry
      */
     public int deliverDue() {
         List<Throwable> failures = new ArrayList<>();
@@ -79,23 +65,28 @@ public final class OutboxChecks {
     }
 
     /**
-     * Begins to deliver one due message, and returns when its handler is paused at a step, as if its process had frozen.
+     * Begins to deliver one due message, and returns when its handler is paused at a step, as if its process had
+     * frozen.
      *
      * @throws AssertionError if no message is due, or its handler has ended without that step
      */
-    public Call pauseAt(Step step) {
+    public Call pauseAt(Delivery.Step step) {
         Call call = begin(step).orElseThrow(() -> new AssertionError("no message is due"));
         if (!call.isPaused.join()) {
-            throw new AssertionError("the handler has ended without reaching " + step, call.finish().orElse(null));
+            throw new AssertionError(
+                    "the handler has ended without reaching " + step,
+                    call.finish().orElse(null));
         }
         return call;
     }
 
-    private Optional<Call> begin(@Nullable Step pause) {
+    private Optional<Call> begin(@Nullable Delivery.Step pause) {
         for (Handler<?> handler : outbox.handlers()) {
             for (State state : State.WAITING) {
                 Lane lane = new Lane(handler, state);
-                List<Claim> claims = parts.ask(connection -> parts.claims().claim(connection, lane.wanted(1), List.of())).claims();
+                List<Claim> claims = parts.ask(
+                                connection -> parts.claims().claim(connection, lane.wanted(1), List.of()))
+                        .claims();
                 if (!claims.isEmpty()) {
                     return Optional.of(new Call(lane, claims.getFirst(), pause));
                 }
@@ -111,23 +102,34 @@ public final class OutboxChecks {
         private final CompletableFuture<Attempt> ended = new CompletableFuture<>();
         private final Claim claim;
 
-        private Call(Lane lane, Claim claim, @Nullable Step pause) {
+        private Call(Lane lane, Claim claim, @Nullable Delivery.Step pause) {
             this.claim = claim;
             ended.thenRun(() -> isPaused.complete(false));
-            new Attempt(parts, lane, claim, System.nanoTime(), step -> {
-                if (step == pause && isPaused.complete(true)) {
-                    goesOn.join();
-                }
-            }, ended::complete).start();
+            new Attempt(
+                            parts,
+                            lane,
+                            claim,
+                            System.nanoTime(),
+                            step -> {
+                                if (step == pause && isPaused.complete(true)) {
+                                    goesOn.join();
+                                }
+                            },
+                            ended::complete)
+                    .start();
         }
 
-        /** Lets the lease run out, and delivers the message again as another instance would, with all else that is due. */
+        /**
+         * Lets the lease run out, and delivers the message again as another instance would, with all else that is due.
+         */
         public void replace() {
             long endNanos = System.nanoTime() + EVICTION_MAX.toNanos();
             // An ended session keeps its rows until it has rolled back.
-            while (!parts.ask(connection -> parts.leases().takeBack(connection, claim, Retries.afterLostLease(claim)))) {
+            while (!parts.ask(
+                    connection -> parts.leases().takeBack(connection, claim, Retries.afterLostLease(claim)))) {
                 if (System.nanoTime() - endNanos > 0) {
-                    throw new AssertionError("the paused attempt has been replaced already, or its session cannot be ended");
+                    throw new AssertionError(
+                            "the paused attempt has been replaced already, or its session cannot be ended");
                 }
             }
             deliverDue();

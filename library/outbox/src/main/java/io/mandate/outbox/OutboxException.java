@@ -1,17 +1,8 @@
 package io.mandate.outbox;
 
-import org.jspecify.annotations.Nullable;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown if the outbox cannot use its table, or if an attempt may not complete its message.
  *

@@ -1,23 +1,15 @@
 package io.mandate.outbox;
 
-import java.lang.annotation.RetentionPolicy;
-import java.lang.annotation.ElementType;
 import java.lang.annotation.Documented;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+
 /**
- * Makes a method of a Spring bean the handler of the {@link Outbox}'s messages of one class. The method returns nothing,
- * and takes the payload and, if it needs one, a {@link Delivery}. It runs on any instance, and outside any transaction.
+ * Makes a method of a Spring bean the handler of the {@link Outbox}'s messages of one class. The method returns
+ * nothing, and takes the payload and, if it needs one, a {@link Delivery}. It runs on any instance, and outside any
+ * transaction.
  *
  * @apiNote For applications with jobs.
  */

@@ -1,16 +1,9 @@
 package io.mandate.outbox;
 
-import java.util.List;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
 import io.mandate.election.guard.GuardedAction;
+import java.sql.Connection;
+import java.util.List;
+
 /**
  * The transactions of a framework, which an outbox joins and begins.
  *
@@ -26,7 +19,8 @@ public interface OutboxTransactions {
     Connection join(Runnable afterCommit);
 
     /**
-     * Runs steps in one new transaction, and commits it unless one throws. The framework's pending writes are sent after each step.
+     * Runs steps in one new transaction, and commits it unless one throws. The framework's pending writes are sent
+     * after each step.
      *
      * @throws IllegalStateException if the thread has a transaction
      */

@@ -1,20 +1,22 @@
 package io.mandate.outbox;
 
-import org.slf4j.LoggerFactory;
+import io.mandate.outbox.internal.table.Claims;
+import io.mandate.outbox.internal.table.Leases;
+import io.mandate.outbox.internal.table.Outcomes;
+import io.mandate.outbox.internal.table.Table;
 import java.sql.SQLException;
 import org.slf4j.Logger;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+import org.slf4j.LoggerFactory;
+
 /** What the classes of one outbox share. */
-record Parts(Table table, Claims claims, Outcomes outcomes, Leases leases, PayloadText payloads, OutboxTransactions transactions, ClassLoader loader) {
+record Parts(
+        Table table,
+        Claims claims,
+        Outcomes outcomes,
+        Leases leases,
+        PayloadText payloads,
+        OutboxTransactions transactions,
+        ClassLoader loader) {
     /** All events have one logger, which an application can set by a public name. */
     static final Logger LOG = LoggerFactory.getLogger("io.mandate.outbox.Outbox");
 

@@ -1,22 +1,13 @@
 package io.mandate.outbox;
 
-import java.util.Map;
-import java.util.Collection;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+
 /** Writes and reads payloads so that nothing of them is lost. No message quotes a payload. */
 record PayloadText(Payloads json) {
     static final int BYTES_MAX = 256 << 10;
@@ -27,11 +18,16 @@ record PayloadText(Payloads json) {
             text = json.write(payload);
             Objects.requireNonNull(json.read(text, payload.getClass()));
         } catch (Exception failure) {
-            throw new IllegalArgumentException("the JSON library cannot write a " + payload.getClass().getName() + " and read it back: make it a record of ids and values", failure);
+            throw new IllegalArgumentException(
+                    "the JSON library cannot write a " + payload.getClass().getName()
+                            + " and read it back: make it a record of ids and values",
+                    failure);
         }
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > BYTES_MAX) {
-            throw new IllegalArgumentException("a " + payload.getClass().getName() + " has " + bytes + " bytes of JSON, and the limit is " + BYTES_MAX + ": store the content elsewhere, and send its id");
+            throw new IllegalArgumentException(
+                    "a " + payload.getClass().getName() + " has " + bytes + " bytes of JSON, and the limit is "
+                            + BYTES_MAX + ": store the content elsewhere, and send its id");
         }
         return text;
     }

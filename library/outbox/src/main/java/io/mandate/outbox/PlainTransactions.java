@@ -1,23 +1,17 @@
 package io.mandate.outbox;
 
-import javax.sql.DataSource;
+import io.mandate.election.guard.GuardedAction;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+import javax.sql.DataSource;
+
 /** The transactions of an application without a framework, which passes its connections itself. */
 record PlainTransactions(DataSource source) implements OutboxTransactions {
     @Override
     public Connection join(Runnable afterCommit) {
-        throw new IllegalStateException("without a framework, the outbox knows no transaction: pass its connection to send");
+        throw new IllegalStateException(
+                "without a framework, the outbox knows no transaction: pass its connection to send");
     }
 
     @Override

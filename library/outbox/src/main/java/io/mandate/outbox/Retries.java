@@ -1,21 +1,18 @@
 package io.mandate.outbox;
 
-import java.util.concurrent.ThreadLocalRandom;
-import java.time.Duration;
-import io.mandate.outbox.internal.table.State;
-import io.mandate.outbox.internal.table.Claim;
-import io.mandate.outbox.internal.table.Table;
-import io.mandate.outbox.internal.table.Sends;
-import io.mandate.outbox.internal.table.Claims;
-import io.mandate.outbox.internal.table.Outcomes;
-import io.mandate.outbox.internal.table.Leases;
-import io.mandate.outbox.internal.table.Reports;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.jobs.rules.FailureText;
+import io.mandate.outbox.internal.table.Claim;
+import io.mandate.outbox.internal.table.Outcomes;
+import io.mandate.outbox.internal.table.State;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+
 /** Decides what becomes of a message whose attempt has not finished it. Pure, but for the jitter. */
 final class Retries {
-    /** Calls begin only this long after the first one. With the longest call, that is the day for which services keep keys. */
+    /**
+     * Calls begin only this long after the first one. With the longest call, that is the day for which services keep
+     * keys.
+     */
     static final Duration WINDOW = Duration.ofHours(23);
 
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
@@ -31,8 +28,14 @@ final class Retries {
     static Outcomes.Next afterFailure(Claim claim, Duration took, Throwable failure) {
         long longest = Math.min(PAUSE_MAX.toMillis(), 2_000L << Math.min(claim.failures(), 20));
         Duration pause = Duration.ofMillis(ThreadLocalRandom.current().nextLong(longest / 2, longest));
-        boolean isLast = failure instanceof UndeliverableException || isLate(claim.ageMillis() + took.plus(pause).toMillis());
-        return new Outcomes.Next(isLast ? State.DEAD : State.RETRY, isLast ? Duration.ZERO : pause, true, false, FailureText.of(failure));
+        boolean isLast = failure instanceof UndeliverableException
+                || isLate(claim.ageMillis() + took.plus(pause).toMillis());
+        return new Outcomes.Next(
+                isLast ? State.DEAD : State.RETRY,
+                isLast ? Duration.ZERO : pause,
+                true,
+                false,
+                FailureText.of(failure));
     }
 
     static boolean isLate(long ageMillis) {
@@ -46,7 +49,12 @@ final class Retries {
 
     static Outcomes.Next afterLostLease(Claim claim) {
         int losses = claim.losses() + 1;
-        return new Outcomes.Next(losses >= LOSSES_MAX ? State.DEAD : waiting(losses), Duration.ZERO, true, true, "its instance has died, frozen or hung in " + losses + " of its attempts");
+        return new Outcomes.Next(
+                losses >= LOSSES_MAX ? State.DEAD : waiting(losses),
+                Duration.ZERO,
+                true,
+                true,
+                "its instance has died, frozen or hung in " + losses + " of its attempts");
     }
 
     /** For a message that this instance cannot read. It waits for one that can, for however long. */

@@ -1,17 +1,19 @@
 package io.mandate.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Collections;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import java.util.List;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.time.Duration;
-import io.mandate.outbox.internal.table.State;
+
 import io.mandate.outbox.internal.table.Claim;
 import io.mandate.outbox.internal.table.Claims;
 import io.mandate.outbox.internal.table.Outcomes;
+import io.mandate.outbox.internal.table.State;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
 class PausesTest {
     private static Claim claim(int failures, long ageMillis) {
         return new Claim("id", failures + 1, failures, 0, ageMillis, false, null);
@@ -40,7 +42,10 @@ class PausesTest {
     void pausesGrowAndTheLastCallBeginsWithinTheWindow() {
         List<Long> pauses = new ArrayList<>();
         long age = 0;
-        for (Outcomes.Next next; (next = Retries.afterFailure(claim(pauses.size(), age), Duration.ZERO, new IOException())).state() == State.RETRY; age += next.pause().toMillis()) {
+        for (Outcomes.Next next;
+                (next = Retries.afterFailure(claim(pauses.size(), age), Duration.ZERO, new IOException())).state()
+                        == State.RETRY;
+                age += next.pause().toMillis()) {
             pauses.add(next.pause().toMillis());
         }
 

@@ -1,7 +1,7 @@
 package io.mandate.server;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -91,15 +91,21 @@ class NodeDefaultsTest {
     }
 
     @Test
-void theOldestHistoryMayBeSmall() throws Exception {
-try (Node node = start(options -> options)) {
-KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.inProcess().channel());
-IntStream.range(0, 2_000).parallel().forEach(_ -> kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("small")).build()));
+    void theOldestHistoryMayBeSmall() throws Exception {
+        try (Node node = start(options -> options)) {
+            KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.inProcess().channel());
+            IntStream.range(0, 2_000)
+                    .parallel()
+                    .forEach(_ -> kv.put(PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("small"))
+                            .build()));
 
-assertThatCode(() -> overwrite(node)).doesNotThrowAnyException();
-} }
+            assertThatCode(() -> overwrite(node)).doesNotThrowAnyException();
+        }
+    }
 
-@Test void aStoreWithLittleHistoryIsFull() throws Exception {
+    @Test
+    void aStoreWithLittleHistoryIsFull() throws Exception {
         try (Node node = start(options -> options)) {
             IntStream.range(0, 95).forEach(key -> put(node, "key" + key));
 

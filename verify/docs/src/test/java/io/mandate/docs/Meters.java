@@ -1,11 +1,11 @@
 package io.mandate.docs;
 
-import io.mandate.outbox.internal.spring.OutboxMeters;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.Schedule;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.micrometer.ElectionMetrics;
+import io.mandate.outbox.internal.spring.OutboxMeters;
 import io.mandate.testkit.Eventually;
 import io.mandate.testkit.SimulatedStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -29,7 +29,10 @@ final class Meters {
                 ElectionMetrics metrics = new ElectionMetrics(runtime);
                 LeaseStore store = SimulatedStore.inMemory().connect()) {
             metrics.bindTo(registry);
-new OutboxMeters(() -> { throw new AssertionError("no gauge is read"); }).bindTo(registry);
+            new OutboxMeters(() -> {
+                        throw new AssertionError("no gauge is read");
+                    })
+                    .bindTo(registry);
             List<String> gauges;
             try (Election election =
                     Election.on(store).runtime(runtime).name("metered").join()) {

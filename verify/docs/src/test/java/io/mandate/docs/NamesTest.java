@@ -25,6 +25,7 @@ class NamesTest {
     private static final Set<String> NO_METRICS = Set.of(
             "mandate_fence",
             "mandate_operation",
+            "mandate_outbox",
             "mandate_writer",
             "mandate_begin",
             "mandate_once",

@@ -128,19 +128,19 @@ public final class SessionGuard {
      * @throws GuardException with the remedies, if the tables are missing
      */
     public void requireTables(WatchedDataSource dataSource) {
-requireTables(dataSource, true);
-}
+        requireTables(dataSource, true);
+    }
 
-/**
- * As {@link #requireTables}, for a data source that jobs may never use. It creates no table, and throws only for a login
- * that writes and cannot create them.
- */
-public void requireTablesIfWritten(WatchedDataSource dataSource) {
-requireTables(dataSource, false);
-}
+    /**
+     * As {@link #requireTables}, for a data source that jobs may never use. It creates no table, and throws only for a
+     * login that writes and cannot create them.
+     */
+    public void requireTablesIfWritten(WatchedDataSource dataSource) {
+        requireTables(dataSource, false);
+    }
 
-private void requireTables(WatchedDataSource dataSource, boolean createsNow) {
-SessionFence.lackOfTables(dataSource.unwatched()::getConnection, settings, createsNow)
+    private void requireTables(WatchedDataSource dataSource, boolean createsNow) {
+        SessionFence.lackOfTables(dataSource.unwatched()::getConnection, settings, createsNow)
                 .ifPresent(lack -> {
                     throw new GuardException(String.valueOf(lack.getMessage()), lack);
                 });
@@ -273,9 +273,11 @@ SessionFence.lackOfTables(dataSource.unwatched()::getConnection, settings, creat
     }
 
     /** Ends {@link #enterUntilUnlock} for this thread alone, which goes on to other work although the lock is kept. */
-public static void leaveLock(Term term) { GuardedSessions.leave(term); }
+    public static void leaveLock(Term term) {
+        GuardedSessions.leave(term);
+    }
 
-private ThreadScope enter(Term term, boolean isWithinLock) {
+    private ThreadScope enter(Term term, boolean isWithinLock) {
         return JobRunner.isRunning()
                 ? ThreadScope.NONE
                 : GuardedSessions.enter(term, new SessionOptions(settings, logins, observer), isWithinLock);

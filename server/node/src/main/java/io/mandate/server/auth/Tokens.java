@@ -44,7 +44,7 @@ public final class Tokens implements StateMachineListener {
 
     private final Map<Bytes, Token> known = new LruMap<>(TOKENS_MAX);
     private final Map<Bytes, Boolean> revokedJwts = new LruMap<>(TOKENS_MAX);
-private final Replica groupZero;
+    private final Replica groupZero;
     private final long ttlMillis;
     private final @Nullable JwtKeys jwt;
     private final InstantSource clock;
@@ -76,10 +76,13 @@ private final Replica groupZero;
     public CompletableFuture<String> issue(String user, AuthState auth, boolean onlyHere) {
         if (jwt != null) {
             // The JWTs of one user and second are equal, so one of them may have been revoked.
-long expiryMillis = clock.millis() + ttlMillis;
-String signed = jwt.sign(user, auth.revision(), expiryMillis);
-while (isRevoked(hash(signed))) { expiryMillis += 1_000; signed = jwt.sign(user, auth.revision(), expiryMillis); }
-return CompletableFuture.completedFuture(signed);
+            long expiryMillis = clock.millis() + ttlMillis;
+            String signed = jwt.sign(user, auth.revision(), expiryMillis);
+            while (isRevoked(hash(signed))) {
+                expiryMillis += 1_000;
+                signed = jwt.sign(user, auth.revision(), expiryMillis);
+            }
+            return CompletableFuture.completedFuture(signed);
         }
         String token = HexFormat.of().formatHex(Passwords.random(RANDOM_BYTES));
         if (onlyHere) {
@@ -92,24 +95,38 @@ return CompletableFuture.completedFuture(signed);
     }
 
     /** Ends a token on all nodes, or only on this one while there is no leader. Does nothing for an unknown token. */
-public CompletableFuture<?> revoke(String text) {
-Optional<Token> token = use(text);
-token.ifPresent(_ -> remove(hash(text)));
-return token.isPresent() && groupZero.status().hasLeader()
-? groupZero.propose(Request.of(new Command.Login(token.get().user, 0, hash(text), 0)))
-: CompletableFuture.completedFuture(null);
-}
+    public CompletableFuture<?> revoke(String text) {
+        Optional<Token> token = use(text);
+        token.ifPresent(_ -> remove(hash(text)));
+        return token.isPresent() && groupZero.status().hasLeader()
+                ? groupZero.propose(Request.of(new Command.Login(token.get().user, 0, hash(text), 0)))
+                : CompletableFuture.completedFuture(null);
+    }
 
-private synchronized void remove(Bytes hash) {
-known.remove(hash);
-if (jwt != null) { revokedJwts.put(hash, true); }
-}
+    private synchronized void remove(Bytes hash) {
+        known.remove(hash);
+        if (jwt != null) {
+            revokedJwts.put(hash, true);
+        }
+    }
 
-private synchronized boolean isRevoked(Bytes hash) { return revokedJwts.containsKey(hash); }
+    private synchronized boolean isRevoked(Bytes hash) {
+        return revokedJwts.containsKey(hash);
+    }
 
-@Override public void applied(long term, List<Applied> batch) {
+    @Override
+    public void applied(long term, List<Applied> batch) {
         for (Applied applied : batch) {
-            if (applied.outcome() instanceof Outcome.LoggedIn loggedIn) { Command.Login login = loggedIn.login(); if (login.authVersion() == 0) { remove(login.tokenHash()); } else if (jwt == null) { add(login.tokenHash(), new Token(login.user(), login.authVersion(), login.issuedMillis() + ttlMillis)); } }
+            if (applied.outcome() instanceof Outcome.LoggedIn loggedIn) {
+                Command.Login login = loggedIn.login();
+                if (login.authVersion() == 0) {
+                    remove(login.tokenHash());
+                } else if (jwt == null) {
+                    add(
+                            login.tokenHash(),
+                            new Token(login.user(), login.authVersion(), login.issuedMillis() + ttlMillis));
+                }
+            }
         }
     }
 
@@ -121,7 +138,9 @@ private synchronized boolean isRevoked(Bytes hash) { return revokedJwts.contains
     }
 
     private synchronized void add(Bytes hash, Token token) {
-        if (!isRevoked(hash)) { known.put(hash, token); }
+        if (!isRevoked(hash)) {
+            known.put(hash, token);
+        }
     }
 
     /** Looks a token up, and prolongs a simple one; empty if it is unknown or has expired. */

@@ -1,34 +1,36 @@
 package io.mandate.bench.jobs;
 
-import org.springframework.jdbc.datasource.DelegatingDataSource;
-import java.util.concurrent.CountDownLatch;
-import com.google.gson.Gson;
-import java.nio.file.Files;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import javax.sql.DataSource;
-import java.util.Locale;
-import java.util.concurrent.BlockingQueue;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.List;
-import java.sql.SQLException;
-import java.sql.PreparedStatement;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.time.Duration;
-import com.zaxxer.hikari.HikariDataSource;
-import io.mandate.outbox.Outbox;
-import io.mandate.outbox.Handler;
-import io.mandate.outbox.Payloads;
-import java.sql.Connection;
-import java.sql.Statement;
 import com.github.kagkarlsson.scheduler.Scheduler;
 import com.github.kagkarlsson.scheduler.task.Task;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
+import com.google.gson.Gson;
+import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.fixtures.DurablePostgres;
+import io.mandate.outbox.Handler;
+import io.mandate.outbox.Outbox;
+import io.mandate.outbox.Payloads;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
 /**
- * Measures the outbox beside db-scheduler in its fastest mode, on one PostgreSQL with fsync, with the same pool and the same
- * number of threads. Each rate is the median of three rounds, in which the two take turns after a round that warms up.
+ * Measures the outbox beside db-scheduler in its fastest mode, on one PostgreSQL with fsync, with the same pool and the
+ * same number of threads. Each rate is the median of three rounds, in which the two take turns after a round that warms
+ * up.
  */
 public final class OutboxRates {
     private static final int THREADS = 20;
@@ -46,9 +48,10 @@ public final class OutboxRates {
         sql("""
                 CREATE TABLE sent (recipient int);
                 CREATE TABLE scheduled_tasks (task_name text NOT NULL, task_instance text NOT NULL, task_data bytea,
-                  execution_time timestamptz NOT NULL, picked boolean NOT NULL, picked_by text, last_success timestamptz,
-                  last_failure timestamptz, consecutive_failures int, last_heartbeat timestamptz, version bigint NOT NULL,
-                  priority smallint, PRIMARY KEY (task_name, task_instance));
+                  execution_time timestamptz NOT NULL, picked boolean NOT NULL, picked_by text,
+                  last_success timestamptz, last_failure timestamptz, consecutive_failures int,
+                  last_heartbeat timestamptz, version bigint NOT NULL, priority smallint,
+                  PRIMARY KEY (task_name, task_instance));
                 CREATE INDEX ON scheduled_tasks (execution_time);
                 CREATE INDEX ON scheduled_tasks (last_heartbeat)""");
     }
@@ -98,7 +101,9 @@ public final class OutboxRates {
                 return json.fromJson(text, type);
             }
         };
-        return Outbox.on(source, payloads).open().add(Handler.of("mail", Mail.class, work).withThreads(THREADS));
+        return Outbox.on(source, payloads)
+                .open()
+                .add(Handler.of("mail", Mail.class, work).withThreads(THREADS));
     }
 
     private double outbox(int backlog, boolean writes, int idleRows) throws Exception {
@@ -110,8 +115,12 @@ public final class OutboxRates {
             left.countDown();
         });
         sql("TRUNCATE mandate_outbox, sent");
-        sql("INSERT INTO mandate_outbox (id, state, handler, due, payload) SELECT gen_random_uuid(), 0, 'mail', n, '{\"to\":' || n || '}' FROM generate_series(1, " + backlog + ") n");
-        sql("INSERT INTO mandate_outbox (id, state, handler, due, payload) SELECT gen_random_uuid(), n % 2 * 4, 'mail', n % 2 * -9e12 + 1e13 + n, '{}' FROM generate_series(1, " + idleRows + ") n");
+        sql("INSERT INTO mandate_outbox (id, state, handler, due, payload) SELECT gen_random_uuid(), 0,"
+                + " 'mail', n, '{\"to\":' || n || '}' FROM generate_series(1, "
+                + backlog + ") n");
+        sql("INSERT INTO mandate_outbox (id, state, handler, due, payload) SELECT gen_random_uuid(), n"
+                + " % 2 * 4, 'mail', n % 2 * -9e12 + 1e13 + n, '{}' FROM generate_series(1, "
+                + idleRows + ") n");
         return rate(left, outbox::start, outbox::close);
     }
 
@@ -127,15 +136,23 @@ public final class OutboxRates {
             left.countDown();
         });
         sql("TRUNCATE scheduled_tasks, sent");
-        sql("INSERT INTO scheduled_tasks (task_name, task_instance, execution_time, picked, version) SELECT 'mail', n, to_timestamp(n), false, 1 FROM generate_series(1, " + BACKLOG + ") n");
+        sql("INSERT INTO scheduled_tasks (task_name, task_instance, execution_time, picked, version)"
+                + " SELECT 'mail', n, to_timestamp(n), false, 1 FROM generate_series(1, "
+                + BACKLOG + ") n");
         // As Spring's proxy does, this lends the thread's transaction to the scheduler.
         DataSource joining = new DelegatingDataSource(pool) {
             @Override
             public Connection getConnection() throws SQLException {
-                return open.get() == null ? super.getConnection() : new SingleConnectionDataSource(open.get(), true).getConnection();
+                return open.get() == null
+                        ? super.getConnection()
+                        : new SingleConnectionDataSource(open.get(), true).getConnection();
             }
         };
-        Scheduler scheduler = Scheduler.create(joining, task).threads(THREADS).pollUsingLockAndFetch(4, 20).pollingInterval(Duration.ofMillis(100)).build();
+        Scheduler scheduler = Scheduler.create(joining, task)
+                .threads(THREADS)
+                .pollUsingLockAndFetch(4, 20)
+                .pollingInterval(Duration.ofMillis(100))
+                .build();
         return rate(left, scheduler::start, scheduler::stop);
     }
 
@@ -191,7 +208,11 @@ public final class OutboxRates {
             Thread.sleep(3_000);
             borrowings.set(0);
             Thread.sleep(10_000);
-            System.out.printf(Locale.ROOT, "idle: at most %.1f ms from a commit to its call, %d polls in 10 s%n", Collections.max(micros) / 1e3, borrowings.get());
+            System.out.printf(
+                    Locale.ROOT,
+                    "idle: at most %.1f ms from a commit to its call, %d polls in 10 s%n",
+                    Collections.max(micros) / 1e3,
+                    borrowings.get());
         }
     }
 
@@ -203,7 +224,8 @@ public final class OutboxRates {
     }
 
     private void sql(String text) throws SQLException {
-        try (Connection connection = pool.getConnection(); Statement statement = connection.createStatement()) {
+        try (Connection connection = pool.getConnection();
+                Statement statement = connection.createStatement()) {
             statement.execute(text);
         }
     }

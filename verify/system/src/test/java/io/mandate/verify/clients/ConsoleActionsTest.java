@@ -197,7 +197,8 @@ class ConsoleActionsTest {
             try (Election second =
                     Election.on(store).name("shop").candidate("bob").join()) {
                 second.schedule(NEVER).name("bill").partitions(2).startRuns(run -> {});
-second.schedule(NEVER).name("send").partitions(2).startRuns(run -> { RunSignals.PieceLog pieces =
+                second.schedule(NEVER).name("send").partitions(2).startRuns(run -> {
+                    RunSignals.PieceLog pieces =
                             RunSignals.of(run).orElseThrow().pieces();
                     if (run.job().contains("~1of")) {
                         pieces.begins("mail");
@@ -207,10 +208,10 @@ second.schedule(NEVER).name("send").partitions(2).startRuns(run -> { RunSignals.
                 browser.await("#job-partition-rows", "0 waiting bob .*1 waiting bob");
                 assertThat(browser.await("#job-rows", "succeeded")).doesNotContain("ada");
                 browser.await("#job-rows", "send of shop");
-browser.follow("send");
-browser.await("#job h2", "send");
-browser.await("#job-partition-rows", "0 waiting bob .*1 waiting bob");
-second.jobs().runNow("send~0of2").get();
+                browser.follow("send");
+                browser.await("#job h2", "send");
+                browser.await("#job-partition-rows", "0 waiting bob .*1 waiting bob");
+                second.jobs().runNow("send~0of2").get();
                 browser.await("#job-partition-rows", "0 running");
                 second.jobs().runNow("send~1of2").get();
                 browser.await("#job-rows", "in mail since");
@@ -241,11 +242,14 @@ second.jobs().runNow("send~0of2").get();
             browser.await("#login", "Log in");
             browser.driver.executeScript("sessionStorage.token = arguments[0]; location.reload()", token);
             eventually(
-                    "the token is refused", () -> browser.driver.executeScript("return sessionStorage.token") == null); } }
+                    "the token is refused", () -> browser.driver.executeScript("return sessionStorage.token") == null);
+        }
+    }
 
-@Test
-void rootLogsInWithoutAMajority() {
-try (ProcessCluster cluster = withUsers(3)) { cluster.node(0).kill9();
+    @Test
+    void rootLogsInWithoutAMajority() {
+        try (ProcessCluster cluster = withUsers(3)) {
+            cluster.node(0).kill9();
             cluster.node(1).kill9();
 
             logIn(cluster.node(2), "section=nodes");

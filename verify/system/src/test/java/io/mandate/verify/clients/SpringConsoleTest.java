@@ -1,8 +1,6 @@
 package io.mandate.verify.clients;
 
 import static io.mandate.testkit.Eventually.eventually;
-import java.sql.Connection;
-import java.sql.Statement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Election;
@@ -19,6 +17,8 @@ import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -74,7 +74,8 @@ class SpringConsoleTest {
                 logIn();
                 showsTheWeek();
                 retriesAndDiscardsMessages(postgres);
-steersTheJob(); browser.driver.manage().deleteAllCookies();
+                steersTheJob();
+                browser.driver.manage().deleteAllCookies();
                 browser.await("#notice", "no longer logged in");
                 String link = Objects.requireNonNull(browser.driver.getCurrentUrl());
                 browser.driver.get("about:blank");
@@ -102,30 +103,34 @@ steersTheJob(); browser.driver.manage().deleteAllCookies();
     }
 
     private void retriesAndDiscardsMessages(EmbeddedPostgres postgres) throws Exception {
-try (Connection database = postgres.getPostgresDatabase().getConnection(); Statement statement = database.createStatement()) {
-statement.execute("""
+        try (Connection database = postgres.getPostgresDatabase().getConnection();
+                Statement statement = database.createStatement()) {
+            statement.execute("""
                     INSERT INTO mandate_outbox (id, state, handler, due, first_call, attempt, cause, payload)
-                    SELECT gen_random_uuid(), 4, name, 1.7e12, 1.6e12, 30, '<b>declined</b>', '{"night":"1999-01-01T00:00:00Z"}'
+                    SELECT gen_random_uuid(), 4, name, 1.7e12, 1.6e12, 30, '<b>declined</b>',
+                      '{"night":"1999-01-01T00:00:00Z"}'
                     FROM unnest(ARRAY['charge', 'receipt']) name""");
-}
-browser.await("nav", "Outbox");
-browser.follow("Outbox");
-assertThat(browser.await("#dead-rows", "charge .* 30 <b>declined</b> Retry Discard")).doesNotContain("1999");
-assertThat(browser.unnamed()).isEmpty();
-browser.screenshot("outbox");
-browser.find("[aria-label^=Retry][aria-label$=charge]").click();
-browser.await("#question", "may have forgotten its key");
-browser.find("#agree").click();
-browser.await("[aria-label^=Discard][aria-label$=receipt]:enabled", ".");
-eventually("the retry has begun", () -> !browser.await("#dead-rows", ".").contains("charge"));
-browser.find("[aria-label^=Discard][aria-label$=receipt]").click();
-browser.find("#agree").click();
-browser.await("#backlog-rows", "None");
-browser.follow("Jobs");
-browser.await("[aria-label^='Pause nightly']", ".");
-}
+        }
+        browser.await("nav", "Outbox");
+        browser.follow("Outbox");
+        assertThat(browser.await("#dead-rows", "charge .* 30 <b>declined</b> Retry Discard"))
+                .doesNotContain("1999");
+        assertThat(browser.unnamed()).isEmpty();
+        browser.screenshot("outbox");
+        browser.find("[aria-label^=Retry][aria-label$=charge]").click();
+        browser.await("#question", "may have forgotten its key");
+        browser.find("#agree").click();
+        browser.await("[aria-label^=Discard][aria-label$=receipt]:enabled", ".");
+        eventually(
+                "the retry has begun", () -> !browser.await("#dead-rows", ".").contains("charge"));
+        browser.find("[aria-label^=Discard][aria-label$=receipt]").click();
+        browser.find("#agree").click();
+        browser.await("#backlog-rows", "None");
+        browser.follow("Jobs");
+        browser.await("[aria-label^='Pause nightly']", ".");
+    }
 
-private void steersTheJob() {
+    private void steersTheJob() {
         browser.find("[aria-label^='Pause nightly of ']").click();
         browser.await("#job-rows", "paused .* Resume");
         browser.find("[aria-label^='Run now nightly of ']").click();

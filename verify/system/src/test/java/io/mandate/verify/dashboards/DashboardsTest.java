@@ -109,7 +109,8 @@ class DashboardsTest {
         });
     }
 
-    @Test void everyMetricOfAQueryIsFound() {
+    @Test
+    void everyMetricOfAQueryIsFound() {
         assertThat(new Dashboard(List.of("sum by (le) (rate(a_total{b=\"c\"}[1m])) / on (d) standby or 1e3 * e"))
                         .metrics())
                 .containsExactlyInAnyOrder("a_total", "standby", "e");

@@ -88,22 +88,22 @@ public record RunContext(
     public Connection connect(DataSource source, Callable<Connection> open) throws Exception {
         RunGuard guard = transactions();
         if (guard == null) {
-guard = guardOutsideRun(source);
-}
+            guard = guardOutsideRun(source);
+        }
         return guard == null ? open.call() : guard.connect(source, open);
     }
 
     /** Whether {@link #connect} would put a connection of this data source under the session guard alone. */
     public boolean guardsSessionsOf(DataSource source) {
         RunGuard guard = transactions() == null ? guardOutsideRun(source) : null;
-return guard != null && guard.marksSessions();
-}
+        return guard != null && guard.marksSessions();
+    }
 
-private @Nullable RunGuard guardOutsideRun(DataSource source) {
-if (isUnguarded) {
-return null;
-}
-return sessions == null && isWatched ? OtherThreads.guardOf(source) : sessions;
+    private @Nullable RunGuard guardOutsideRun(DataSource source) {
+        if (isUnguarded) {
+            return null;
+        }
+        return sessions == null && isWatched ? OtherThreads.guardOf(source) : sessions;
     }
 
     /** Returns a task that runs under this context's guards on whichever thread executes it. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import java.util.concurrent.Callable;
 import io.mandate.election.internal.Proxies;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.job.Unguarded;
@@ -26,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -123,9 +123,11 @@ class GuardCoverageTest {
         assertThat(SessionGuard.isActive()).isTrue();
 
         Callable<Boolean> task = SessionGuard.handOver(SessionGuard::isActive);
-atEnd.forEach(Runnable::run);
+        atEnd.forEach(Runnable::run);
 
-        assertThat(SessionGuard.isActive()).isFalse(); assertThat(task.call()).isTrue(); kept.unlock();
+        assertThat(SessionGuard.isActive()).isFalse();
+        assertThat(task.call()).isTrue();
+        kept.unlock();
     }
 
     @Test

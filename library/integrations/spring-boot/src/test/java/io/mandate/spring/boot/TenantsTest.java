@@ -455,7 +455,12 @@ class TenantsTest {
                         () -> as("ASH", () -> Unguarded.run(() -> apart.executeWithoutResult(status -> shop.open())))));
 
         assertThat(paid()).containsExactly(0, 100, 0);
-        assertThatThrownBy(() -> shop.run("pieces", 2, pieces -> pieces.once("read", () -> as("ASH", () -> shop.jdbc.queryForList("SELECT * FROM account"))))).isInstanceOf(UnguardedWriteException.class);
+        assertThatThrownBy(() -> shop.run(
+                        "pieces",
+                        2,
+                        pieces -> pieces.once(
+                                "read", () -> as("ASH", () -> shop.jdbc.queryForList("SELECT * FROM account")))))
+                .isInstanceOf(UnguardedWriteException.class);
     }
 
     @Test
@@ -473,6 +478,5 @@ class TenantsTest {
         });
 
         assertThat(paid()).containsExactly(200, 0, 0);
-        
     }
 }

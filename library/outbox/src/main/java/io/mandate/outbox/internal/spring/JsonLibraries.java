@@ -1,21 +1,14 @@
 package io.mandate.outbox.internal.spring;
 
-import org.springframework.util.ClassUtils;
-import org.springframework.beans.factory.ListableBeanFactory;
-import java.util.Optional;
-import java.io.IOException;
-import io.mandate.outbox.Outbox;
-import io.mandate.outbox.OutboxAdmin;
-import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.OutboxTransactions;
-import io.mandate.outbox.Payloads;
-import io.mandate.outbox.Handler;
-import io.mandate.outbox.Delivery;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
-import tools.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.gson.Gson;
+import io.mandate.outbox.Payloads;
+import java.io.IOException;
+import java.util.Optional;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.ClassUtils;
+import tools.jackson.databind.json.JsonMapper;
+
 /** Finds the application's JSON library. Each has a class of its own, because the others may be absent. */
 final class JsonLibraries {
     private JsonLibraries() {}
@@ -23,14 +16,21 @@ final class JsonLibraries {
     static Payloads of(ListableBeanFactory beans) {
         return Optional.ofNullable(beans.getBeanProvider(Payloads.class).getIfAvailable())
                 .or(() -> find(beans, "tools.jackson.databind.json.JsonMapper").map(Jackson3::of))
-                .or(() -> find(beans, "com.fasterxml.jackson.databind.ObjectMapper").map(Jackson2::of))
+                .or(() -> find(beans, "com.fasterxml.jackson.databind.ObjectMapper")
+                        .map(Jackson2::of))
                 .or(() -> find(beans, "com.google.gson.Gson").map(OfGson::of))
-                .orElseThrow(() -> new IllegalStateException("the outbox needs one bean of a JSON library: add spring-boot-starter-json, make one mapper @Primary, or declare a bean of the type " + Payloads.class.getName()));
+                .orElseThrow(() -> new IllegalStateException(
+                        "the outbox needs one bean of a JSON library: add spring-boot-starter-json, make"
+                                + " one mapper @Primary, or declare a bean of the type "
+                                + Payloads.class.getName()));
     }
 
     private static Optional<Object> find(ListableBeanFactory beans, String type) {
         ClassLoader loader = JsonLibraries.class.getClassLoader();
-        return ClassUtils.isPresent(type, loader) ? Optional.ofNullable(beans.getBeanProvider(ClassUtils.resolveClassName(type, loader)).getIfUnique()) : Optional.empty();
+        return ClassUtils.isPresent(type, loader)
+                ? Optional.ofNullable(beans.getBeanProvider(ClassUtils.resolveClassName(type, loader))
+                        .getIfUnique())
+                : Optional.empty();
     }
 
     private record Jackson3(JsonMapper mapper) implements Payloads {

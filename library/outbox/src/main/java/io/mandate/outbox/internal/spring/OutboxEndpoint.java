@@ -1,28 +1,22 @@
 package io.mandate.outbox.internal.spring;
 
-import java.util.NoSuchElementException;
-import java.util.Map;
-import java.util.List;
-import io.mandate.outbox.Outbox;
 import io.mandate.outbox.OutboxAdmin;
-import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.OutboxTransactions;
-import io.mandate.outbox.Payloads;
-import io.mandate.outbox.Handler;
-import io.mandate.outbox.Delivery;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
-import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
-import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
 /** Shows the backlog and the dead messages in the actuator, and with unrestricted access retries or discards one. */
 @Endpoint(id = "mandateoutbox", defaultAccess = Access.READ_ONLY)
 class OutboxEndpoint {
-    record Report(List<OutboxAdmin.Backlog> backlog, List<OutboxAdmin.DeadMessage> dead) implements OperationResponseBody {}
+    record Report(List<OutboxAdmin.Backlog> backlog, List<OutboxAdmin.DeadMessage> dead)
+            implements OperationResponseBody {}
 
     enum Action {
         RETRY,
@@ -52,9 +46,12 @@ class OutboxEndpoint {
             }
             return new WebEndpointResponse<>(WebEndpointResponse.STATUS_NO_CONTENT);
         } catch (NoSuchElementException unknown) {
-            return new WebEndpointResponse<>(Map.of("message", String.valueOf(unknown.getMessage())), WebEndpointResponse.STATUS_NOT_FOUND);
+            return new WebEndpointResponse<>(
+                    Map.of("message", String.valueOf(unknown.getMessage())), WebEndpointResponse.STATUS_NOT_FOUND);
         } catch (IllegalStateException late) {
-            return new WebEndpointResponse<>(Map.of("message", late.getMessage() + " by the action RETRY_ANYWAY"), WebEndpointResponse.STATUS_BAD_REQUEST);
+            return new WebEndpointResponse<>(
+                    Map.of("message", late.getMessage() + " by the action RETRY_ANYWAY"),
+                    WebEndpointResponse.STATUS_BAD_REQUEST);
         }
     }
 }

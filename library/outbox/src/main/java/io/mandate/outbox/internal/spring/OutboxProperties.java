@@ -1,17 +1,9 @@
 package io.mandate.outbox.internal.spring;
 
-import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.boot.context.properties.ConfigurationProperties;
 import java.time.Duration;
-import io.mandate.outbox.Outbox;
-import io.mandate.outbox.OutboxAdmin;
-import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.OutboxTransactions;
-import io.mandate.outbox.Payloads;
-import io.mandate.outbox.Handler;
-import io.mandate.outbox.Delivery;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
 /**
  * The settings of the outbox.
  *
@@ -22,4 +14,9 @@ import io.mandate.election.guard.GuardedAction;
  * @param createTable Whether to create the table 'mandate_outbox' if it is missing.
  */
 @ConfigurationProperties(prefix = "mandate.outbox", ignoreUnknownFields = false)
-record OutboxProperties(@DefaultValue("true") boolean deliver, @DefaultValue("30s") Duration lease, @DefaultValue("7d") Duration keysKept, @DefaultValue("25s") Duration drainTimeout, @DefaultValue("true") boolean createTable) {}
+record OutboxProperties(
+        @DefaultValue("true") boolean deliver,
+        @DefaultValue("30s") Duration lease,
+        @DefaultValue("7d") Duration keysKept,
+        @DefaultValue("25s") Duration drainTimeout,
+        @DefaultValue("true") boolean createTable) {}

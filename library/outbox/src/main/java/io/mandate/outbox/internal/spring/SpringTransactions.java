@@ -1,33 +1,29 @@
 package io.mandate.outbox.internal.spring;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import java.util.ArrayList;
-import org.springframework.jdbc.datasource.ConnectionHolder;
+import io.mandate.election.guard.GuardedAction;
+import io.mandate.outbox.OutboxTransactions;
 import java.lang.reflect.UndeclaredThrowableException;
-import java.util.Objects;
+import java.sql.Connection;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.jspecify.annotations.Nullable;
 import javax.sql.DataSource;
-import org.springframework.transaction.PlatformTransactionManager;
-import io.mandate.outbox.Outbox;
-import io.mandate.outbox.OutboxAdmin;
-import io.mandate.outbox.OutboxHandler;
-import io.mandate.outbox.OutboxTransactions;
-import io.mandate.outbox.Payloads;
-import io.mandate.outbox.Handler;
-import io.mandate.outbox.Delivery;
-import java.sql.Connection;
-import io.mandate.election.guard.GuardedAction;
-import org.springframework.transaction.TransactionExecutionListener;
-import org.springframework.transaction.TransactionExecution;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
 /**
- * Joins and begins Spring's transactions. Spring still calls a transaction active in the callbacks after its commit, and
- * lends a connection also to a transaction of another database. So each transaction on the outbox's data source gets a mark when it begins.
+ * Joins and begins Spring's transactions. Spring still calls a transaction active in the callbacks after its commit,
+ * and lends a connection also to a transaction of another database. So each transaction on the outbox's data source
+ * gets a mark when it begins.
  */
 final class SpringTransactions implements OutboxTransactions, TransactionExecutionListener {
     /** Spring suspends the mark with its transaction, and tells it of the commit before the application's callbacks. */
@@ -56,30 +52,44 @@ final class SpringTransactions implements OutboxTransactions, TransactionExecuti
     private final TransactionTemplate template;
 
     /** @param own begins the completions */
-    SpringTransactions(DataSource source, PlatformTransactionManager own, Collection<ConfigurableTransactionManager> all) {
+    SpringTransactions(
+            DataSource source, PlatformTransactionManager own, Collection<ConfigurableTransactionManager> all) {
         this.source = source;
         this.template = new TransactionTemplate(own);
         all.stream().filter(PlatformTransactionManager.class::isInstance).forEach(manager -> manager.addListener(this));
         if (!Boolean.TRUE.equals(template.execute(_ -> mark().isPresent()))) {
-            throw new IllegalStateException("the outbox needs a transaction manager of its DataSource, such as that of JDBC or JPA, but has a " + own.getClass().getName() + ": make the right manager and DataSource @Primary");
+            throw new IllegalStateException(
+                    "the outbox needs a transaction manager of its DataSource, such as that of JDBC or JPA, but has a "
+                            + own.getClass().getName() + ": make the right manager and DataSource @Primary");
         }
     }
 
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-        if (failure == null && transaction.isNewTransaction() && TransactionSynchronizationManager.isSynchronizationActive() && TransactionSynchronizationManager.hasResource(source)) {
+        if (failure == null
+                && transaction.isNewTransaction()
+                && TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.hasResource(source)) {
             TransactionSynchronizationManager.registerSynchronization(new Mark(this));
         }
     }
 
     private Optional<Mark> mark() {
-        return !TransactionSynchronizationManager.isSynchronizationActive() ? Optional.empty() : TransactionSynchronizationManager.getSynchronizations().stream()
-                .filter(Mark.class::isInstance).map(Mark.class::cast).filter(mark -> mark.owner == this && !mark.hasCommitted).findFirst();
+        return !TransactionSynchronizationManager.isSynchronizationActive()
+                ? Optional.empty()
+                : TransactionSynchronizationManager.getSynchronizations().stream()
+                        .filter(Mark.class::isInstance)
+                        .map(Mark.class::cast)
+                        .filter(mark -> mark.owner == this && !mark.hasCommitted)
+                        .findFirst();
     }
 
     @Override
     public Connection join(Runnable afterCommit) {
-        Mark open = mark().orElseThrow(() -> new IllegalStateException("a message needs an open transaction on the outbox's DataSource: send it in the @Transactional method, the piece or the completion that decides on it, and not after the commit"));
+        Mark open = mark().orElseThrow(() ->
+                new IllegalStateException("a message needs an open transaction on the outbox's DataSource: send it in"
+                        + " the @Transactional method, the piece or the completion that"
+                        + " decides on it, and not after the commit"));
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw new IllegalStateException("the transaction is read-only: send the message in one that may write");
         }
@@ -88,13 +98,15 @@ final class SpringTransactions implements OutboxTransactions, TransactionExecuti
     }
 
     private Connection connection() {
-        return ((ConnectionHolder) Objects.requireNonNull(TransactionSynchronizationManager.getResource(source))).getConnection();
+        return ((ConnectionHolder) Objects.requireNonNull(TransactionSynchronizationManager.getResource(source)))
+                .getConnection();
     }
 
     @Override
     public void inNew(List<GuardedAction<Connection>> steps) {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
-            throw new IllegalStateException("complete begins the transaction, so call it outside any other: move the writes into it");
+            throw new IllegalStateException(
+                    "complete begins the transaction, so call it outside any other: move the writes into it");
         }
         template.executeWithoutResult(status -> steps.forEach(step -> {
             try {

@@ -1,11 +1,9 @@
 package io.mandate.outbox.internal.table;
 
 import java.sql.ResultSet;
-import org.jspecify.annotations.Nullable;
 import java.sql.SQLException;
-import io.mandate.election.internal.jdbc.sql.Sql;
-import io.mandate.election.internal.jdbc.sql.Dialect;
-import java.sql.Connection;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A message as one attempt has claimed it.
  *
@@ -15,12 +13,27 @@ import java.sql.Connection;
  * @param ageMillis the time from the first call to this claim
  * @param payload null if it was too long to come with the claim
  */
-public record Claim(String id, int attempt, int failures, int losses, long ageMillis, boolean hasKey, @Nullable String payload) {
-    static final String COLUMNS = "id, attempt, failures, losses, CASE WHEN first_call > 0 THEN claimed - first_call ELSE 0 END, key_hash";
+public record Claim(
+        String id,
+        int attempt,
+        int failures,
+        int losses,
+        long ageMillis,
+        boolean hasKey,
+        @Nullable String payload) {
+    static final String COLUMNS =
+            "id, attempt, failures, losses, CASE WHEN first_call > 0 THEN claimed - first_call ELSE 0 END, key_hash";
 
     /** Reads the {@link #COLUMNS}, and the payload after them. */
     static Claim of(ResultSet row) throws SQLException {
-        return new Claim(row.getString(1), row.getInt(2), row.getInt(3), row.getInt(4), row.getLong(5), row.getString(6) != null, row.getString(7));
+        return new Claim(
+                row.getString(1),
+                row.getInt(2),
+                row.getInt(3),
+                row.getInt(4),
+                row.getLong(5),
+                row.getString(6) != null,
+                row.getString(7));
     }
 
     /** Names this attempt in SQL, as {@link Table#TOKEN} does, and is the id of the row that renews its lease. */

@@ -1,11 +1,11 @@
 package io.mandate.outbox.internal.table;
 
+import io.mandate.election.internal.jdbc.sql.Sql;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import io.mandate.election.internal.jdbc.sql.Sql;
-import io.mandate.election.internal.jdbc.sql.Dialect;
-import java.sql.Connection;
+
 /**
  * Renews the leases of long attempts, and takes back the messages of those that have run out. A renewal is a row of its
  * own, so that it never waits for the message's row, which a completion keeps locked.
@@ -15,15 +15,26 @@ public record Leases(Table table, Outcomes outcomes, Duration lease) {
 
     public void renew(Connection connection, Claim claim) throws SQLException {
         Sql end = Sql.of(table.now + " + ?", lease.toMillis());
-        if (table.update(Sql.of("due = ").plus(end), List.of(claim.token()), Sql.of("")).write(connection, Table.TIMEOUT) == 0) {
-            Sql.of("INSERT INTO " + table.name + " (id, state, handler, due) VALUES (?, " + State.DONE.code + ", '-', ", claim.token()).plus(end).plus(")").write(connection, Table.TIMEOUT);
+        if (table.update(Sql.of("due = ").plus(end), List.of(claim.token()), Sql.of(""))
+                        .write(connection, Table.TIMEOUT)
+                == 0) {
+            Sql.of(
+                            "INSERT INTO " + table.name + " (id, state, handler, due) VALUES (?, " + State.DONE.code
+                                    + ", '-', ",
+                            claim.token())
+                    .plus(end)
+                    .plus(")")
+                    .write(connection, Table.TIMEOUT);
         }
     }
 
     /** Returns the attempts of any instance whose leases have run out. */
     public List<Claim> expired(Connection connection) throws SQLException {
-        return Sql.of("SELECT " + Claim.COLUMNS + ", NULL FROM " + table.name + " message WHERE " + State.RUNNING.is() + " AND due <= " + table.now)
-                .plus(" AND NOT EXISTS (SELECT 1 FROM " + table.name + " renewal WHERE renewal.id = CONCAT(message.id, '/', message.attempt) AND renewal.due > " + table.now + ") LIMIT " + ROWS_AT_ONCE)
+        return Sql.of("SELECT " + Claim.COLUMNS + ", NULL FROM " + table.name + " message WHERE " + State.RUNNING.is()
+                        + " AND due <= " + table.now)
+                .plus(" AND NOT EXISTS (SELECT 1 FROM " + table.name
+                        + " renewal WHERE renewal.id = CONCAT(message.id, '/', message.attempt) AND renewal.due > "
+                        + table.now + ") LIMIT " + ROWS_AT_ONCE)
                 .rows(connection, Table.TIMEOUT, Claim::of);
     }
 
@@ -36,7 +47,10 @@ public record Leases(Table table, Outcomes outcomes, Duration lease) {
     /** Deletes some rows that are done and due, and returns whether there may be more. */
     public boolean purge(Connection connection) throws SQLException {
         Sql isDue = Sql.of(" AND " + State.DONE.is() + " AND due <= " + table.now);
-        List<String> ids = Sql.of("SELECT id FROM " + table.name + " WHERE " + Table.NO_HANDLER).plus(isDue).plus(" LIMIT " + ROWS_AT_ONCE).rows(connection, Table.TIMEOUT, row -> row.getString(1));
+        List<String> ids = Sql.of("SELECT id FROM " + table.name + " WHERE " + Table.NO_HANDLER)
+                .plus(isDue)
+                .plus(" LIMIT " + ROWS_AT_ONCE)
+                .rows(connection, Table.TIMEOUT, row -> row.getString(1));
         return !ids.isEmpty() && table.delete(ids, isDue).write(connection, Table.TIMEOUT) == ROWS_AT_ONCE;
     }
 }

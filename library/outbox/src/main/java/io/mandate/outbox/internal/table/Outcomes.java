@@ -1,21 +1,29 @@
 package io.mandate.outbox.internal.table;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.List;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import java.sql.SQLException;
-import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.Dialect;
-import java.sql.Connection;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /** Stores how attempts have ended. Each statement has the attempt's number in its condition, which is the fence. */
 public record Outcomes(Table table, Duration keysKept) {
     /** What becomes of a message that is not done. */
-    public record Next(State state, Duration pause, boolean hasCalled, boolean hasLostLease, @Nullable String cause) {}
+    public record Next(
+            State state,
+            Duration pause,
+            boolean hasCalled,
+            boolean hasLostLease,
+            @Nullable String cause) {}
 
-    /** Stores the attempts whose handlers have just returned. One that has lost its lease counts until another begins. */
+    /**
+     * Stores the attempts whose handlers have just returned. One that has lost its lease counts until another begins.
+     */
     public void finish(Connection connection, List<Claim> finished) throws SQLException {
         for (Sql statement : statements(finished)) {
             statement.write(connection, Table.TIMEOUT);
@@ -36,14 +44,19 @@ public record Outcomes(Table table, Duration keysKept) {
         List<Sql> statements = new ArrayList<>();
         finished.stream().collect(Collectors.groupingBy(Claim::hasKey)).forEach((hasKey, claims) -> {
             List<String> ids = claims.stream().map(Claim::id).toList();
-            Sql fence = Sql.of(" AND ").plus(table.among(Table.TOKEN, claims.stream().map(Claim::token).toList()));
+            Sql fence = Sql.of(" AND ")
+                    .plus(table.among(
+                            Table.TOKEN, claims.stream().map(Claim::token).toList()));
             statements.add(hasKey ? table.update(done(true), ids, fence) : table.delete(ids, fence));
         });
         return statements;
     }
 
     Sql done(boolean hasKey) {
-        return Sql.of(State.DONE.is() + ", " + Table.NO_HANDLER + ", payload = NULL, cause = NULL, due = " + table.now + " + ?", hasKey ? keysKept.toMillis() : 0);
+        return Sql.of(
+                State.DONE.is() + ", " + Table.NO_HANDLER + ", payload = NULL, cause = NULL, due = " + table.now
+                        + " + ?",
+                hasKey ? keysKept.toMillis() : 0);
     }
 
     private static Sql fenceOf(Claim claim) {
@@ -51,26 +64,40 @@ public record Outcomes(Table table, Duration keysKept) {
     }
 
     /**
-     * Finishes a message as the first statement of a transaction, and returns false if the attempt was replaced. The row
-     * stays locked, and shows its session to {@link Evictions}.
+     * Finishes a message as the first statement of a transaction, and returns false if the attempt was replaced. The
+     * row stays locked, and shows its session to {@link Evictions}.
      */
     public boolean complete(Connection transaction, Claim claim) throws SQLException {
         List<String> id = List.of(claim.id());
         if (table.dialect != Dialect.POSTGRESQL) {
             String session = table.dialect == Dialect.MYSQL ? "CONNECTION_ID()" : "SESSION_ID()";
-            return table.update(done(claim.hasKey()).plus(", holder = " + session), id, fenceOf(claim)).write(transaction, Sql.UNTIMED) > 0;
+            return table.update(done(claim.hasKey()).plus(", holder = " + session), id, fenceOf(claim))
+                            .write(transaction, Sql.UNTIMED)
+                    > 0;
         }
         Sql fence = claim.hasKey() ? table.update(done(true), id, fenceOf(claim)) : table.delete(id, fenceOf(claim));
-        return !fence.plus(" RETURNING ").plus(Evictions.tag(transaction, claim)).rows(transaction, Sql.UNTIMED, _ -> true).isEmpty();
+        return !fence.plus(" RETURNING ")
+                .plus(Evictions.tag(transaction, claim))
+                .rows(transaction, Sql.UNTIMED, _ -> true)
+                .isEmpty();
     }
 
     /** Throws if the transaction has lost its {@link #complete}, as it does when the work catches a deadlock. */
     public void requireCompleted(Connection transaction, Claim claim) throws SQLException {
         if (table.dialect == Dialect.POSTGRESQL) {
-// A transaction that has failed refuses any query, but would answer its commit without an error.
-if (!DriverInternals.isKnownToBeSound(transaction)) { var _ = Sql.of("SELECT 1").number(transaction); }
-} else if (Sql.of("SELECT COUNT(*) FROM " + table.name + " WHERE id = ? AND " + State.DONE.is() + " AND attempt = ?", claim.id(), (long) claim.attempt()).number(transaction) == 0) {
-throw new SQLException("the transaction was rolled back within the work: let its exceptions out"); }
+            // A transaction that has failed refuses any query, but would answer its commit without an error.
+            if (!DriverInternals.isKnownToBeSound(transaction)) {
+                var _ = Sql.of("SELECT 1").number(transaction);
+            }
+        } else if (Sql.of(
+                                "SELECT COUNT(*) FROM " + table.name + " WHERE id = ? AND " + State.DONE.is()
+                                        + " AND attempt = ?",
+                                claim.id(),
+                                (long) claim.attempt())
+                        .number(transaction)
+                == 0) {
+            throw new SQLException("the transaction was rolled back within the work: let its exceptions out");
+        }
     }
 
     /** Stores an attempt that has not finished its message. */
@@ -80,7 +107,9 @@ throw new SQLException("the transaction was rolled back within the work: let its
 
     /** As {@link #put}, but returns false if the row is locked or has changed. */
     boolean putIfUnlocked(Connection connection, Claim claim, Next next) throws SQLException {
-        return table.updateUnlocked(assignments(next), List.of(claim.id()), fenceOf(claim)).write(connection, Table.TIMEOUT) > 0;
+        return table.updateUnlocked(assignments(next), List.of(claim.id()), fenceOf(claim))
+                        .write(connection, Table.TIMEOUT)
+                > 0;
     }
 
     private Sql assignments(Next next) {

@@ -1,14 +1,14 @@
 package io.mandate.outbox.internal.table;
 
+import io.mandate.election.internal.jdbc.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.sql.SQLException;
-import java.util.List;
-import io.mandate.election.internal.jdbc.sql.Sql;
-import io.mandate.election.internal.jdbc.sql.Dialect;
-import java.sql.Connection;
+
 /** Reads the table for operators, and carries out their decisions. No query reads more than a bounded part of it. */
 public record Reports(Table table) {
     public static final int COUNT_MAX = 10_000;
@@ -26,10 +26,16 @@ public record Reports(Table table) {
         List<Count> counts = new ArrayList<>();
         for (State state : EnumSet.range(State.FRESH, State.DEAD)) {
             for (String handler : handlers(connection, state)) {
-                counts.addAll(Sql.of("SELECT COUNT(*), " + table.now + " - MIN(since) FROM (SELECT since FROM " + table.name + " WHERE " + state.is() + " AND handler = ?", handler)
+                counts.addAll(Sql.of(
+                                "SELECT COUNT(*), " + table.now + " - MIN(since) FROM (SELECT since FROM " + table.name
+                                        + " WHERE " + state.is() + " AND handler = ?",
+                                handler)
                         .plus(state == State.FRESH ? " AND due <= " + table.now : "")
                         .plus(" ORDER BY due LIMIT " + COUNT_MAX + ") first_ones")
-                        .rows(connection, Table.TIMEOUT, row -> new Count(handler, state, row.getInt(1), row.getLong(2))));
+                        .rows(
+                                connection,
+                                Table.TIMEOUT,
+                                row -> new Count(handler, state, row.getInt(1), row.getLong(2))));
             }
         }
         return counts;
@@ -39,7 +45,10 @@ public record Reports(Table table) {
     private List<String> handlers(Connection connection, State state) throws SQLException {
         List<String> names = new ArrayList<>();
         for (boolean hasMore = true; hasMore && names.size() < HANDLERS_MAX; ) {
-            hasMore = names.addAll(Sql.of("SELECT handler FROM " + table.name + " WHERE " + state.is() + " AND handler > ? ORDER BY state, handler LIMIT 1", names.isEmpty() ? "-" : names.getLast())
+            hasMore = names.addAll(Sql.of(
+                            "SELECT handler FROM " + table.name + " WHERE " + state.is()
+                                    + " AND handler > ? ORDER BY state, handler LIMIT 1",
+                            names.isEmpty() ? "-" : names.getLast())
                     .rows(connection, Table.TIMEOUT, row -> row.getString(1)));
         }
         return names;
@@ -59,19 +68,32 @@ public record Reports(Table table) {
     }
 
     private List<Dead> read(Connection connection, Sql which) throws SQLException {
-        return Sql.of("SELECT id, handler, attempt, due, CASE WHEN first_call > 0 THEN " + table.now + " - first_call ELSE 0 END, cause FROM " + table.name + " WHERE " + State.DEAD.is() + " AND ")
+        return Sql.of("SELECT id, handler, attempt, due, CASE WHEN first_call > 0 THEN " + table.now
+                        + " - first_call ELSE 0 END, cause FROM " + table.name + " WHERE " + State.DEAD.is() + " AND ")
                 .plus(which)
-                .rows(connection, Table.TIMEOUT, row -> new Dead(row.getString(1), row.getString(2), row.getInt(3), row.getLong(4), row.getLong(5), Objects.requireNonNullElse(row.getString(6), "")));
+                .rows(
+                        connection,
+                        Table.TIMEOUT,
+                        row -> new Dead(
+                                row.getString(1),
+                                row.getString(2),
+                                row.getInt(3),
+                                row.getLong(4),
+                                row.getLong(5),
+                                Objects.requireNonNullElse(row.getString(6), "")));
     }
 
     /** Makes a dead message due, and lets its time for retries begin again if asked. */
     public boolean retry(Connection connection, String id, boolean withNewDay) throws SQLException {
-        Sql due = Sql.of(State.RETRY.is() + ", failures = 0, losses = 0, due = " + table.now + ", since = " + table.now + (withNewDay ? ", first_call = 0" : ""));
+        Sql due = Sql.of(State.RETRY.is() + ", failures = 0, losses = 0, due = " + table.now + ", since = " + table.now
+                + (withNewDay ? ", first_call = 0" : ""));
         return table.update(due, List.of(id), Sql.of(" AND " + State.DEAD.is())).write(connection, Table.TIMEOUT) > 0;
     }
 
     /** The message's key stays as long as that of a finished one. */
     public boolean discard(Connection connection, String id, Outcomes outcomes) throws SQLException {
-        return table.update(outcomes.done(true), List.of(id), Sql.of(" AND " + State.DEAD.is())).write(connection, Table.TIMEOUT) > 0;
+        return table.update(outcomes.done(true), List.of(id), Sql.of(" AND " + State.DEAD.is()))
+                        .write(connection, Table.TIMEOUT)
+                > 0;
     }
 }

@@ -1,9 +1,7 @@
 package io.mandate.outbox.internal.table;
 
 import java.util.List;
-import io.mandate.election.internal.jdbc.sql.Sql;
-import io.mandate.election.internal.jdbc.sql.Dialect;
-import java.sql.Connection;
+
 /** Where a message stands, which also decides what its column {@code due} means. */
 public enum State {
     /** Waits for its first call. */

@@ -1,27 +1,28 @@
 package io.mandate.outbox.internal.table;
 
-import java.io.UncheckedIOException;
-import java.util.Collections;
-import java.io.InputStream;
-import java.util.Objects;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ConcurrentHashMap;
-import java.io.IOException;
-import java.util.Locale;
-import javax.sql.DataSource;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
-import java.sql.SQLException;
-import java.util.List;
-import io.mandate.election.internal.jdbc.sql.Sql;
-import io.mandate.election.internal.jdbc.sql.Dialect;
-import java.sql.Connection;
-import io.mandate.election.internal.jdbc.sql.Identifiers;
-import io.mandate.election.internal.jdbc.sql.AutoCommit;
-import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.pools.SpareConnections;
+import io.mandate.election.internal.jdbc.sql.AutoCommit;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Identifiers;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
 /** The table that an outbox polls, and the SQL in which the databases differ. Thread-safe. */
 public final class Table {
     public static final String NAME = "mandate_outbox";
@@ -65,21 +66,26 @@ public final class Table {
             throw new SQLException("it needs PostgreSQL, MySQL, MariaDB or H2, and not " + dialect);
         }
         requireTable(connection, creates);
-        this.schema = Sql.of("SELECT " + schemaInReach()).rows(connection, TIMEOUT, row -> row.getString(1)).getFirst();
+        this.schema = Sql.of("SELECT " + schemaInReach())
+                .rows(connection, TIMEOUT, row -> row.getString(1))
+                .getFirst();
         this.name = Identifiers.of(connection).quoted(schema) + "." + NAME;
         this.role = SpareConnections.roleOf(connection);
-        this.now = clock != null ? clock : switch (dialect) {
-            case POSTGRESQL -> "(extract(epoch FROM statement_timestamp()) * 1000)::bigint";
-            case MYSQL -> "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
-            default -> "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS BIGINT)";
-        };
+        this.now = clock != null
+                ? clock
+                : switch (dialect) {
+                    case POSTGRESQL -> "(extract(epoch FROM statement_timestamp()) * 1000)::bigint";
+                    case MYSQL -> "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
+                    default -> "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 AS BIGINT)";
+                };
         noteAddress(connection);
         // Fails on a server that lacks SKIP LOCKED, and for a login that may not write.
         updateUnlocked(Sql.of("due = due"), List.of("-"), Sql.of("")).write(connection, TIMEOUT);
     }
 
     public static Table open(DataSource source, boolean creates) throws SQLException {
-        try (Connection connection = source.getConnection(); var _ = AutoCommit.on(connection)) {
+        try (Connection connection = source.getConnection();
+                var _ = AutoCommit.on(connection)) {
             return new Table(source, connection, creates, null);
         }
     }
@@ -99,7 +105,9 @@ public final class Table {
                 }
             } catch (SQLException failure) {
                 if (!SqlFailures.isLostCreation(failure)) {
-                    throw new SQLException("create its table by " + script + " of mandate-outbox: " + SqlFailures.summary(failure), failure);
+                    throw new SQLException(
+                            "create its table by " + script + " of mandate-outbox: " + SqlFailures.summary(failure),
+                            failure);
                 }
             }
         }
@@ -116,7 +124,10 @@ public final class Table {
     /** Returns the expression for the schema in which a session finds the table by its plain name. */
     String schemaInReach() {
         return switch (dialect) {
-            case POSTGRESQL -> "(SELECT nspname::text FROM pg_catalog.pg_namespace WHERE oid = (SELECT relnamespace FROM pg_catalog.pg_class WHERE oid = to_regclass('" + NAME + "')))";
+            case POSTGRESQL ->
+                "(SELECT nspname::text FROM pg_catalog.pg_namespace WHERE oid = (SELECT relnamespace FROM"
+                        + " pg_catalog.pg_class WHERE oid = to_regclass('"
+                        + NAME + "')))";
             case MYSQL -> "DATABASE()";
             default -> "CURRENT_SCHEMA";
         };
@@ -142,20 +153,30 @@ public final class Table {
     /** As {@link #use}, with a login beside the pool where its kind allows that. */
     public <T> T useBesidePool(Work<T> work) throws SQLException {
         Connection spare = SpareConnections.beside(source, () -> role);
-        if (spare != null && !isAtAddressOf(spare)) { spare.close(); return use(work); }
-return use(spare == null ? source.getConnection() : spare, work);
+        if (spare != null && !isAtAddressOf(spare)) {
+            spare.close();
+            return use(work);
+        }
+        return use(spare == null ? source.getConnection() : spare, work);
     }
 
     private static <T> T use(Connection opened, Work<T> work) throws SQLException {
-        try (opened; var _ = AutoCommit.on(opened)) {
+        try (opened;
+                var _ = AutoCommit.on(opened)) {
             return work.with(opened);
         }
     }
 
-    /** On PostgreSQL, the text is the same for many numbers of values, and the subquery hides them, so that it is planned once. */
+    /**
+     * On PostgreSQL, the text is the same for many numbers of values, and the subquery hides them, so that it is
+     * planned once.
+     */
     Sql among(String column, List<String> values) {
-        return dialect == Dialect.POSTGRESQL && values.size() > 1 ? Sql.of(column + " = ANY ((SELECT string_to_array(?, ','))::text[])", String.join(",", values))
-                : Sql.of(column + " IN (" + String.join(", ", Collections.nCopies(values.size(), "?")) + ")", values.toArray());
+        return dialect == Dialect.POSTGRESQL && values.size() > 1
+                ? Sql.of(column + " = ANY ((SELECT string_to_array(?, ','))::text[])", String.join(",", values))
+                : Sql.of(
+                        column + " IN (" + String.join(", ", Collections.nCopies(values.size(), "?")) + ")",
+                        values.toArray());
     }
 
     /** MySQL would otherwise scan a small table, and wait for each row that an open transaction has sent. */
@@ -165,18 +186,36 @@ return use(spare == null ? source.getConnection() : spare, work);
 
     /** @param condition is empty, or begins with AND */
     Sql update(Sql assignments, List<String> ids, Sql condition) {
-        return Sql.of("UPDATE " + byId() + " SET ").plus(assignments).plus(" WHERE ").plus(among("id", ids)).plus(condition);
+        return Sql.of("UPDATE " + byId() + " SET ")
+                .plus(assignments)
+                .plus(" WHERE ")
+                .plus(among("id", ids))
+                .plus(condition);
     }
 
     Sql delete(List<String> ids, Sql condition) {
-        return Sql.of("DELETE " + (dialect == Dialect.MYSQL ? name : "") + " FROM " + byId() + " WHERE ").plus(among("id", ids)).plus(condition);
+        return Sql.of("DELETE " + (dialect == Dialect.MYSQL ? name : "") + " FROM " + byId() + " WHERE ")
+                .plus(among("id", ids))
+                .plus(condition);
     }
 
-    /** As {@link #update}, but leaves out the rows that are locked. No assignment may read a column that another sets. */
+    /**
+     * As {@link #update}, but leaves out the rows that are locked. No assignment may read a column that another sets.
+     */
     Sql updateUnlocked(Sql assignments, List<String> ids, Sql condition) {
-        Sql unlocked = Sql.of("(SELECT id AS free FROM " + byId() + " WHERE ").plus(among("id", ids)).plus(condition).plus(" LIMIT " + ids.size() + " FOR UPDATE SKIP LOCKED)");
+        Sql unlocked = Sql.of("(SELECT id AS free FROM " + byId() + " WHERE ")
+                .plus(among("id", ids))
+                .plus(condition)
+                .plus(" LIMIT " + ids.size() + " FOR UPDATE SKIP LOCKED)");
         return dialect == Dialect.MYSQL
-                ? Sql.of("UPDATE ").plus(unlocked).plus(" unlocked STRAIGHT_JOIN " + byId() + " ON id = free SET ").plus(assignments)
-                : Sql.of("UPDATE " + name + " SET ").plus(assignments).plus(" WHERE id IN ").plus(unlocked).plus(condition);
+                ? Sql.of("UPDATE ")
+                        .plus(unlocked)
+                        .plus(" unlocked STRAIGHT_JOIN " + byId() + " ON id = free SET ")
+                        .plus(assignments)
+                : Sql.of("UPDATE " + name + " SET ")
+                        .plus(assignments)
+                        .plus(" WHERE id IN ")
+                        .plus(unlocked)
+                        .plus(condition);
     }
 }

@@ -1,22 +1,24 @@
 package io.mandate.outbox.internal.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Map;
-import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.params.provider.MethodSource;
+
+import io.mandate.election.internal.jdbc.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.time.Duration;
-import java.sql.SQLException;
-import java.util.LinkedHashMap;
 import java.util.stream.LongStream;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Random;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.params.ParameterizedTest;
-import java.sql.Connection;
-import io.mandate.election.internal.jdbc.sql.Sql;
+import org.junit.jupiter.params.provider.MethodSource;
+
 /**
  * Seeded attempts claim, renew, freeze, fail and complete in any order, on the real statements and a clock of the test.
  * {@code -Doutbox.seeds} sets how many runs there are.
@@ -36,7 +38,8 @@ class ClaimSimulationTest {
         JdbcDataSource database = new JdbcDataSource();
         database.setURL("jdbc:h2:mem:");
         try (Connection connection = database.getConnection()) {
-            new Run(new Table(database, connection, true, "CAST(@now AS BIGINT)"), connection, new Random(seed)).toItsEnd();
+            new Run(new Table(database, connection, true, "CAST(@now AS BIGINT)"), connection, new Random(seed))
+                    .toItsEnd();
         }
     }
 
@@ -69,7 +72,13 @@ class ClaimSimulationTest {
         void toItsEnd() throws SQLException {
             pass(1);
             for (int number = 0; number < MESSAGES; number++) {
-                new Sends(table).add(connection, "mail", "{}", random.nextBoolean() ? "key" + number : null, random.nextInt(2_000));
+                new Sends(table)
+                        .add(
+                                connection,
+                                "mail",
+                                "{}",
+                                random.nextBoolean() ? "key" + number : null,
+                                random.nextInt(2_000));
             }
             for (int step = 0; step < 20_000 && (finished.size() < MESSAGES || !open.isEmpty()); step++) {
                 switch (random.nextInt(open.isEmpty() ? 3 : 6)) {
@@ -83,7 +92,8 @@ class ClaimSimulationTest {
             pass(10_000);
             leases.purge(connection);
             assertThat(finished).hasSize(MESSAGES);
-            assertThat(Sql.of("SELECT COUNT(*) FROM mandate_outbox").number(connection)).isZero();
+            assertThat(Sql.of("SELECT COUNT(*) FROM mandate_outbox").number(connection))
+                    .isZero();
         }
 
         private Claim any() {
@@ -96,7 +106,12 @@ class ClaimSimulationTest {
         }
 
         private void claim() throws SQLException {
-            Claims.Wanted wanted = new Claims.Wanted("mail", random.nextBoolean() ? State.FRESH : State.RETRY, 1 + random.nextInt(3), 0, random.nextBoolean());
+            Claims.Wanted wanted = new Claims.Wanted(
+                    "mail",
+                    random.nextBoolean() ? State.FRESH : State.RETRY,
+                    1 + random.nextInt(3),
+                    0,
+                    random.nextBoolean());
             for (Claim claim : claims.claim(connection, wanted, List.of()).claims()) {
                 assertThat(finished).doesNotContain(claim.id());
                 assertThat(owners.put(claim.id(), claim)).as("the former owner").isNull();
@@ -115,8 +130,13 @@ class ClaimSimulationTest {
                 assertThat(leases.takeBack(connection, lost, RETRY)).isTrue();
                 owners.remove(lost.id());
             }
-            assertThat(Set.copyOf(owners.values())).as("the attempts that own a message").allMatch(owner -> open.getOrDefault(owner, 0L) > now);
-            assertThat(open).allSatisfy((claim, end) -> assertThat(end <= now || isOwner(claim) || wasLate.contains(claim)).as("%s has kept its lease", claim).isTrue());
+            assertThat(Set.copyOf(owners.values()))
+                    .as("the attempts that own a message")
+                    .allMatch(owner -> open.getOrDefault(owner, 0L) > now);
+            assertThat(open)
+                    .allSatisfy((claim, end) -> assertThat(end <= now || isOwner(claim) || wasLate.contains(claim))
+                            .as("%s has kept its lease", claim)
+                            .isTrue());
             open.keySet().stream().filter(claim -> !isOwner(claim)).forEach(wasLate::add);
             leases.purge(connection);
         }
@@ -130,7 +150,9 @@ class ClaimSimulationTest {
             switch (random.nextInt(3)) {
                 case 0 -> outcomes.put(connection, claim, RETRY);
                 case 1 -> {
-                    assertThat(outcomes.complete(connection, claim)).as("the fence admits %s", claim).isEqualTo(isOwner);
+                    assertThat(outcomes.complete(connection, claim))
+                            .as("the fence admits %s", claim)
+                            .isEqualTo(isOwner);
                     if (isOwner) {
                         assertThat(finished.add(claim.id())).isTrue();
                     }

@@ -168,7 +168,8 @@ final class Discovery {
     }
 
     /**
-     * Rejects declared asynchronous replication on a database without timelines. It also warns once of undeclared replication, if the dialect needs a declaration and its server cannot be asked.
+     * Rejects declared asynchronous replication on a database without timelines. It also warns once of undeclared
+     * replication, if the dialect needs a declaration and its server cannot be asked.
      */
     void requireNoLoss(Dialect dialect, String product) {
         if (options.replication() == Replication.ASYNCHRONOUS) {
@@ -177,7 +178,7 @@ final class Discovery {
         }
         if (options.replication() == Replication.UNDECLARED
                 && dialect.needsDeclaredReplication()
-&& dialect != Dialect.MYSQL
+                && dialect != Dialect.MYSQL
                 && warned.add(product)) {
             LOG.warn(
                     "replication-undeclared table={} database=\"{}\" remedy=\"with one server, or if no failover"

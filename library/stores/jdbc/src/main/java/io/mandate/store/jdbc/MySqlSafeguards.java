@@ -113,38 +113,42 @@ final class MySqlSafeguards implements Safeguards {
                     "ALTER TABLE " + Dialect.MYSQL.inSql(discovery.table()) + " ENGINE=InnoDB");
         }
         // Only the first server counts, so that neither a new replica nor a failover stops the elections.
-if (last == null && !discovery.isDeclaredSynchronous() && !server.isReplicated() && server.isOn("log_bin")) {
-requireNoReplica(connection);
-}
-}
+        if (last == null && !discovery.isDeclaredSynchronous() && !server.isReplicated() && server.isOn("log_bin")) {
+            requireNoReplica(connection);
+        }
+    }
 
-private static void requireNoReplica(Connection connection) throws SQLException {
-MySqlVariables ofMariaDb = MySqlVariables.shown(connection, "SHOW GLOBAL STATUS LIKE 'Slaves_connected'");
-if (ofMariaDb.isOn("slaves_connected")) {
-throw undeclared("has asynchronous replicas");
-} else if (!ofMariaDb.values().isEmpty()) {
-return;
-}
-try {
-// This query fails without the privilege PROCESS, whereas the list of processes would only lack the replicas.
-var _ = Queries.text(connection, "SELECT COUNT(*) FROM information_schema.innodb_trx");
-String replicas = "SELECT COUNT(*) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
-if (!Queries.text(connection, replicas).equals("0")) {
-throw undeclared("sends its log to asynchronous replicas");
-}
-} catch (SQLException failure) {
-if (!SqlFailures.isOfDefinition(failure)) {
-throw failure;
-}
-throw undeclared("does not show this user whether it has replicas");
-}
-}
+    private static void requireNoReplica(Connection connection) throws SQLException {
+        MySqlVariables ofMariaDb = MySqlVariables.shown(connection, "SHOW GLOBAL STATUS LIKE 'Slaves_connected'");
+        if (ofMariaDb.isOn("slaves_connected")) {
+            throw undeclared("has asynchronous replicas");
+        } else if (!ofMariaDb.values().isEmpty()) {
+            return;
+        }
+        try {
+            // This query fails without the privilege PROCESS, whereas the list of processes would only lack the
+            // replicas.
+            var _ = Queries.text(connection, "SELECT COUNT(*) FROM information_schema.innodb_trx");
+            String replicas = "SELECT COUNT(*) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
+            if (!Queries.text(connection, replicas).equals("0")) {
+                throw undeclared("sends its log to asynchronous replicas");
+            }
+        } catch (SQLException failure) {
+            if (!SqlFailures.isOfDefinition(failure)) {
+                throw failure;
+            }
+            throw undeclared("does not show this user whether it has replicas");
+        }
+    }
 
     private static StoreException undeclared(String finding) {
-return new StoreException("the server " + finding + ", and after a failover that loses commits, two leaders could get one fencing token. If there is one server, or no replica is ever promoted without all commits, set " + Replication.DECLARATION + " or Replication.SYNCHRONOUS. Otherwise use another store");
-}
+        return new StoreException("the server " + finding
+                + ", and after a failover that loses commits, two leaders could get one fencing token. If"
+                + " there is one server, or no replica is ever promoted without all commits, set "
+                + Replication.DECLARATION + " or Replication.SYNCHRONOUS. Otherwise use another store");
+    }
 
-private void requireDurable(MySqlVariables server) throws UnsuitableServerException {
+    private void requireDurable(MySqlVariables server) throws UnsuitableServerException {
         if (server.isReplicated() && server.isOn("log_bin") && !server.isOn("sql_log_bin")) {
             throw new UnsuitableServerException(
                     "sql_log_bin is off in the session, so no replica gets its writes: leave it on");

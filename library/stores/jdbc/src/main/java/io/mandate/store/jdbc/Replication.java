@@ -8,7 +8,10 @@ package io.mandate.store.jdbc;
  * @apiNote For applications.
  */
 public enum Replication {
-    /** The replication mode is unknown. MySQL and MariaDB are refused if they may have asynchronous replicas. On other databases that do not number their failovers, the store logs a warning. */
+    /**
+     * The replication mode is unknown. MySQL and MariaDB are refused if they may have asynchronous replicas. On other
+     * databases that do not number their failovers, the store logs a warning.
+     */
     UNDECLARED,
 
     /**
@@ -20,6 +23,6 @@ public enum Replication {
     /** A failover can lose commits. All requests fail if the database does not number its failovers. */
     ASYNCHRONOUS;
 
-/** The line with which an application on Spring Boot declares {@link #SYNCHRONOUS}. Each demand for that has it. */
-public static final String DECLARATION = "mandate.store.jdbc.replication=synchronous";
+    /** The line with which an application on Spring Boot declares {@link #SYNCHRONOUS}. Each demand for that has it. */
+    public static final String DECLARATION = "mandate.store.jdbc.replication=synchronous";
 }

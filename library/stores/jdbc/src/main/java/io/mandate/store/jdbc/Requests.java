@@ -457,10 +457,16 @@ final class Requests {
             answer.completeExceptionally(
                     failure instanceof StoreException
                             ? failure
-                            : new StoreException(store + " cannot be used: " + withoutPassword(failure), failure)); }
+                            : new StoreException(store + " cannot be used: " + withoutPassword(failure), failure));
+        }
 
-/** A server quotes the name of a user or a database, which a mistyped address has run together with the password. */
-private static String withoutPassword(Throwable failure) { return String.valueOf(failure.getMessage()).replaceAll("(?i)(password|pwd)=\\S+", "$1=…"); }
+        /**
+         * A server quotes the name of a user or a database, which a mistyped address has run together with the
+         * password.
+         */
+        private static String withoutPassword(Throwable failure) {
+            return String.valueOf(failure.getMessage()).replaceAll("(?i)(password|pwd)=\\S+", "$1=…");
+        }
 
         StoreException overdue() {
             if (!sent) {

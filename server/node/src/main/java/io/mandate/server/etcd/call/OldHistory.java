@@ -1,9 +1,9 @@
 package io.mandate.server.etcd.call;
 
-import io.mandate.keyspace.api.HistoryPage;
-import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.HistoryPage;
+import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.server.raft.Replica;
@@ -56,8 +56,11 @@ public final class OldHistory {
         Keyspace keyspace = replica.keyspace();
         long latest = keyspace.revision();
         // A restored store has leapt over many revisions, which hold nothing.
-long first = keyspace.history(keyspace.compactedRevision() + 1, KeyRange.ALL, 1) instanceof HistoryPage.Events page ? Math.min(latest, page.nextRevision() - 1) : keyspace.compactedRevision();
-long revision = latest - (latest - first) / 2;
+        long first =
+                keyspace.history(keyspace.compactedRevision() + 1, KeyRange.ALL, 1) instanceof HistoryPage.Events page
+                        ? Math.min(latest, page.nextRevision() - 1)
+                        : keyspace.compactedRevision();
+        long revision = latest - (latest - first) / 2;
         return replica.propose(Request.of(new Command.Compact(revision))).thenAccept(outcome -> {
             if (!(outcome instanceof Outcome.Refused)) {
                 LOG.info("auto-compaction revision={} cause=\"the store is full\"", revision);

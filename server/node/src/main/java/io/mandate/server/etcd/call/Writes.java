@@ -23,7 +23,7 @@ public final class Writes {
     private static final int ATTEMPTS_MAX = 10;
 
     /** The most steps of dropping history that a write waits for, which take up to half a minute. */
-private static final int DROPS_MAX = 3_000;
+    private static final int DROPS_MAX = 3_000;
 
     private final Replica replica;
     private final Quota quota;

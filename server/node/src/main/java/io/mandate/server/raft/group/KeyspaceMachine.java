@@ -188,13 +188,13 @@ final class KeyspaceMachine {
     }
 
     /** Whether a compaction was applied since the last call. */
-boolean hasJustCompacted() {
-long before = seenCompaction;
-seenCompaction = keyspace.compactedRevision();
-return seenCompaction != before;
-}
+    boolean hasJustCompacted() {
+        long before = seenCompaction;
+        seenCompaction = keyspace.compactedRevision();
+        return seenCompaction != before;
+    }
 
-/** Removes some superseded history; returns whether there is more. */
+    /** Removes some superseded history; returns whether there is more. */
     boolean trim() {
         return keyspace.trim(TRIM_STEPS);
     }

@@ -315,9 +315,11 @@ public final class RaftGroup {
     }
 
     /** Whether a compaction was applied since the last call. */
-public boolean hasJustCompacted() { return machine.hasJustCompacted(); }
+    public boolean hasJustCompacted() {
+        return machine.hasJustCompacted();
+    }
 
-/** Removes superseded history; returns whether there is more. */
+    /** Removes superseded history; returns whether there is more. */
     public boolean trim() {
         return machine.trim();
     }

@@ -353,8 +353,13 @@ public final class RaftDriver {
             steps.forEach(step -> step.group().proceed(step.ready()));
         }
         // Writes of a full store wait for this.
-for (RaftGroup group : groups) { if (group.hasJustCompacted()) { loop.execute(() -> tasks.handle(() -> trim(group))); } }
-scheduleNext(nowNanos); if (drained != null && groups.stream().noneMatch(RaftGroup::expectsOutcomes)) {
+        for (RaftGroup group : groups) {
+            if (group.hasJustCompacted()) {
+                loop.execute(() -> tasks.handle(() -> trim(group)));
+            }
+        }
+        scheduleNext(nowNanos);
+        if (drained != null && groups.stream().noneMatch(RaftGroup::expectsOutcomes)) {
             drained.complete(null);
         }
     }

@@ -1,8 +1,7 @@
 package io.mandate.election.internal.elections.candidate;
 
-import io.mandate.election.ElectionMonitor;
-import org.slf4j.spi.LoggingEventBuilder;
 import io.mandate.election.ElectionHealth;
+import io.mandate.election.ElectionMonitor;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermListener;
 import io.mandate.election.internal.TermLineage;
@@ -31,7 +30,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Connects the pure {@link Candidacy} state machine to the outside. It executes the machine's effects by sending
@@ -81,7 +79,8 @@ public final class Candidate implements LeaseListener {
         this.driver = loop.drive(candidacy::on, new CandidacyEvent.Tick(), this::perform);
         this.history = history;
         this.workers = settings.workers();
-        this.isKeyedLock = settings.kind() == ElectionMonitor.Kind.LOCK && options.name().contains("/");
+        this.isKeyedLock =
+                settings.kind() == ElectionMonitor.Kind.LOCK && options.name().contains("/");
         this.callbacks = new SerialExecutor(workers);
         this.listener = settings.listener();
         this.reports = new TermReports(settings, loop.scheduler());
@@ -341,12 +340,11 @@ public final class Candidate implements LeaseListener {
         loop.termBegan();
         state = ElectionHealth.State.LEADING;
         try {
-            ofTerms()
-                    .log(
-                            "term-began election={} candidate={} token={}",
-                            LogText.word(options.name()),
-                            LogText.word(options.candidate()),
-                            token);
+            logTerm(
+                    "term-began election={} candidate={} token={}",
+                    LogText.word(options.name()),
+                    LogText.word(options.candidate()),
+                    token);
             history.began(token, options.candidate(), wallTime());
             callbacks.execute(() -> listener.began(begun.term()));
             reports.began(begun.term());
@@ -398,13 +396,12 @@ public final class Candidate implements LeaseListener {
             begun.ended();
         }
         over.failRequest(why);
-        ofTerms()
-                .log(
-                        "term-ended election={} candidate={} token={} why={}",
-                        LogText.word(options.name()),
-                        LogText.word(options.candidate()),
-                        over.token(),
-                        why);
+        logTerm(
+                "term-ended election={} candidate={} token={} why={}",
+                LogText.word(options.name()),
+                LogText.word(options.candidate()),
+                over.token(),
+                why);
         history.ended(over.token(), wallTime(), why);
         reports.ended(over.term(), why);
         try {
@@ -479,6 +476,12 @@ public final class Candidate implements LeaseListener {
         return loop.scheduler().now().wallTime();
     }
 
-/** The key in the name of a lock may be personal data, and each call has a term. */
-private LoggingEventBuilder ofTerms() { return isKeyedLock ? LOG.atDebug() : LOG.atInfo(); }
+    /** The key in the name of a lock may be personal data, and each call has a term. */
+    private void logTerm(String format, Object... values) {
+        if (isKeyedLock) {
+            LOG.debug(format, values);
+        } else {
+            LOG.info(format, values);
+        }
+    }
 }

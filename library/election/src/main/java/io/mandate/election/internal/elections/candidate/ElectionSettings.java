@@ -9,7 +9,6 @@ import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreGuarantees;
 import java.time.Duration;
-import org.slf4j.event.Level;
 
 /**
  * Everything that is needed to open a candidate, as collected and validated by an {@code ElectionBuilder}: the store,
@@ -57,5 +56,4 @@ public record ElectionSettings(
         return new ElectionSettings(
                 store, session, options.ofJob(election, weight), workers, new TermListener() {}, runtime, itsKind);
     }
-
 }

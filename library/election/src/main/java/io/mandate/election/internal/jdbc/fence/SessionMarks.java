@@ -75,11 +75,11 @@ public interface SessionMarks {
     }
 
     /** Whether the server shows that this login may write the application's tables, and may not create the guard's. */
-default boolean writesButCannotCreate(Connection connection) throws SQLException {
-return false;
-}
+    default boolean writesButCannotCreate(Connection connection) throws SQLException {
+        return false;
+    }
 
-/** Returns a text that is the same for two sessions only if they find the same fence with the same rights. */
+    /** Returns a text that is the same for two sessions only if they find the same fence with the same rights. */
     String identity(Connection connection) throws SQLException;
 
     /** Returns the ids of the other sessions whose marks have this stamp. */

@@ -45,7 +45,8 @@ public final class GuardedLocks {
     private final BooleanSupplier ormOnlyReads;
 
     public GuardedLocks(
-            Function<DataSource, JdbcGuardOptions> settings, boolean createsTables, BooleanSupplier ormOnlyReads) { this.ormOnlyReads = ormOnlyReads;
+            Function<DataSource, JdbcGuardOptions> settings, boolean createsTables, BooleanSupplier ormOnlyReads) {
+        this.ormOnlyReads = ormOnlyReads;
         this.settings = settings;
         this.createsTables = createsTables;
     }
@@ -58,7 +59,9 @@ public final class GuardedLocks {
         return settings.apply(source);
     }
 
-boolean ormOnlyReads() { return ormOnlyReads.getAsBoolean(); }
+    boolean ormOnlyReads() {
+        return ormOnlyReads.getAsBoolean();
+    }
 
     List<Term> ofThread() {
         RunContext context = RunContext.current();
@@ -125,7 +128,8 @@ boolean ormOnlyReads() { return ormOnlyReads.getAsBoolean(); }
         }
         SqlName named = settingsOf(source).schema();
         SqlName schema = named != null || home == null ? named : new SqlName(home, true);
-        try (Connection spare = SpareConnections.ifBeside(SpareConnections.beside(source, () -> SpareConnections.roleOf(connection)), connection)) {
+        try (Connection spare = SpareConnections.ifBeside(
+                SpareConnections.beside(source, () -> SpareConnections.roleOf(connection)), connection)) {
             new TableCreation(spare == null ? source : lending(spare, source), new GuardSchema(schema)).run();
             return true;
         } catch (SQLException failure) {

@@ -41,15 +41,16 @@ final class LockTerms {
     static SQLException outdated(Term term, SQLException conflict) {
         return new SQLTransactionRollbackException(
                 "this transaction may have read before another holder of the lock " + term.election() + " wrote: run"
-                        + " it again. To avoid this, take all locks before the first read, or use READ COMMITTED. If the"
+                        + " it again. To avoid this, take all locks before the first read, or use READ"
+                        + " COMMITTED. If the"
                         + " locked work relies on no such read, set " + OPT_OUT,
                 SqlFailures.SERIALIZATION_FAILURE,
                 conflict);
     }
 
     static SQLException outlasted(Term term) {
-        return new SQLException(
-                "this transaction has written under the lock " + term.election()
-                        + " and has stayed open after it, so the next holder may have ended it: commit within the locked method, or let Spring manage the transaction");
+        return new SQLException("this transaction has written under the lock " + term.election()
+                + " and has stayed open after it, so the next holder may have ended it: commit"
+                + " within the locked method, or let Spring manage the transaction");
     }
 }

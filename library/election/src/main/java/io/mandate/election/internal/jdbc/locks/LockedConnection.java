@@ -46,8 +46,8 @@ public final class LockedConnection {
 
     private boolean isReadOnly;
 
-/** False if only the pool has turned auto-commit off. */
-private boolean isBegunByCaller;
+    /** False if only the pool has turned auto-commit off. */
+    private boolean isBegunByCaller;
 
     private LockedConnection(GuardedLocks locks, DataSource source, Connection real, Class<? extends Connection> type) {
         this.locks = locks;
@@ -104,7 +104,10 @@ private boolean isBegunByCaller;
         } else if (method.getReturnType() == Connection.class && arguments.length == 0) {
             return real;
         } else if (name.equals("setReadOnly")) {
-            isReadOnly = (Boolean) arguments[0]; } else if (name.equals("setAutoCommit")) { isBegunByCaller = true; }
+            isReadOnly = (Boolean) arguments[0];
+        } else if (name.equals("setAutoCommit")) {
+            isBegunByCaller = true;
+        }
         if (BELOW.isBound() || (transaction == null && locks.ofThread().isEmpty())) {
             return Proxies.forward(real, method, arguments);
         }
@@ -211,7 +214,7 @@ private boolean isBegunByCaller;
         open.forgetReleased();
         terms.forEach(open::add);
         // The reads of open-in-view stay open long after the lock, and the next holder would end them.
-open.beforeStatement(sql, isReadOnly || (!isBegunByCaller && locks.ormOnlyReads()));
+        open.beforeStatement(sql, isReadOnly || (!isBegunByCaller && locks.ormOnlyReads()));
         boolean ends = SqlText.endsTransaction(sql, real);
         if (ends && !SqlText.begins(sql, "ROLLBACK")) {
             open.requireCommittable(isReadOnly);

@@ -3,7 +3,6 @@ package io.mandate.election.internal.jdbc.pools;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.get;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.unwrapped;
 
-import java.util.Objects;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.GuardLog;
 import io.mandate.election.internal.jdbc.sql.Sql;
@@ -12,6 +11,7 @@ import io.mandate.election.spi.jdbc.DriverLogins;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -54,16 +54,25 @@ public final class SpareConnections {
         return open(source, role, true);
     }
 
-    /** Returns a spare connection if it has the address of another, and else closes it: a wrapper may route past the pool that it unwraps to. */
-public static @Nullable Connection ifBeside(@Nullable Connection spare, Connection other) throws SQLException {
-boolean isSame = false;
-try {
-isSame = spare != null && Objects.equals(spare.getMetaData().getURL(), other.getMetaData().getURL());
-return isSame ? spare : null;
-} finally { if (spare != null && !isSame) { spare.close(); } }
-}
+    /**
+     * Returns a spare connection if it has the address of another, and else closes it: a wrapper may route past the
+     * pool that it unwraps to.
+     */
+    public static @Nullable Connection ifBeside(@Nullable Connection spare, Connection other) throws SQLException {
+        boolean isSame = false;
+        try {
+            isSame = spare != null
+                    && Objects.equals(
+                            spare.getMetaData().getURL(), other.getMetaData().getURL());
+            return isSame ? spare : null;
+        } finally {
+            if (spare != null && !isSame) {
+                spare.close();
+            }
+        }
+    }
 
-private static @Nullable Connection open(DataSource source, Role role, boolean always) {
+    private static @Nullable Connection open(DataSource source, Role role, boolean always) {
         try {
             Connection spare = logIn(source, always);
             return spare == null ? null : prepared(spare, role);

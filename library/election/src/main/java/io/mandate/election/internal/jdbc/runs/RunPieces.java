@@ -127,7 +127,7 @@ public final class RunPieces {
         boolean isUnderLock = RunContext.current().terms().nested().stream()
                 .anyMatch(term -> TermAccess.stateOf(term).isOfLock());
         Optional<String> place = parallelism > 1 && all.size() > 1 && !isUnderLock ? units.place() : Optional.empty();
-if (place.isPresent()) {
+        if (place.isPresent()) {
             JobTenant own = tenant.get();
             PieceThreads threads = new PieceThreads(fence);
             // The first transaction of a term takes all lanes over, which the threads would otherwise do against each

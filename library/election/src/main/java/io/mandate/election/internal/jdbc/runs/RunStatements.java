@@ -29,7 +29,6 @@ final class RunStatements {
             "the fence is passed just before it, but a replaced leader could still run it",
             "if that is harmless, call it in Unguarded.run; otherwise use a statement that commits nothing");
 
-
     private static final String ENDS = "it would end the guarded transaction. Leave out its BEGIN and COMMIT, use a"
             + " statement that does not commit, such as DELETE, or send it outside pieces.once(…) in a job with Pieces";
 

@@ -1,15 +1,15 @@
 package io.mandate.election.internal.jdbc.runs;
 
-import java.sql.SQLException;
-import io.mandate.election.internal.jdbc.sql.Dialect;
-import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
+import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.MySqlSession;
+import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,18 +58,22 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
     }
 
     /**
- * Returns the database, schema and login of this thread's transactions. It is empty if the thread gets none, and if a setting of the session may choose its rows.
- */
+     * Returns the database, schema and login of this thread's transactions. It is empty if the thread gets none, and if
+     * a setting of the session may choose its rows.
+     */
     Optional<String> place() {
         AtomicReference<@Nullable String> place = new AtomicReference<>();
         try {
             RunThread.unwatched(() -> {
-                inNewTransaction.run(connection -> place.set(hasRowSecurity(connection) ? null : String.join(
-                        " ",
-                        MySqlSession.url(connection),
-                        connection.getCatalog(),
-                        connection.getSchema(),
-                        connection.getMetaData().getUserName())));
+                inNewTransaction.run(connection -> place.set(
+                        hasRowSecurity(connection)
+                                ? null
+                                : String.join(
+                                        " ",
+                                        MySqlSession.url(connection),
+                                        connection.getCatalog(),
+                                        connection.getSchema(),
+                                        connection.getMetaData().getUserName())));
                 return place;
             });
             return Optional.ofNullable(place.get());
@@ -79,10 +83,11 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
     }
 
     private static boolean hasRowSecurity(Connection connection) throws SQLException {
-return Dialect.of(connection) == Dialect.POSTGRESQL && Sql.of("SELECT count(*) FROM pg_catalog.pg_policy").number(connection) > 0;
-}
+        return Dialect.of(connection) == Dialect.POSTGRESQL
+                && Sql.of("SELECT count(*) FROM pg_catalog.pg_policy").number(connection) > 0;
+    }
 
-private void inUnit(UnitWork work) throws Exception {
+    private void inUnit(UnitWork work) throws Exception {
         Runnable endOfUse =
                 fence.turn.use(fence.inPieces ? RunTurn.Use.PIECE : RunTurn.Use.SLOT, this::endPredecessors);
         AtomicBoolean hasConnection = new AtomicBoolean();

@@ -14,7 +14,8 @@ import javax.sql.DataSource;
 record Borrowing(Connection connection, DataSource source, Connections again, boolean isShared) {
     /** Opens a second connection for the guard's own statements, while this one is held. */
     Connection second() throws SQLException {
-        Connection spare = SpareConnections.ifBeside(SpareConnections.besideExhausted(source, () -> SpareConnections.roleOf(connection)), connection);
+        Connection spare = SpareConnections.ifBeside(
+                SpareConnections.besideExhausted(source, () -> SpareConnections.roleOf(connection)), connection);
         return spare == null ? again.open() : spare;
     }
 }

@@ -109,9 +109,11 @@ public final class GuardedSessions implements RunGuard {
     }
 
     /** Takes the guard of a lock from this thread alone. The tasks that it has handed over keep it. */
-public static void leave(Term term) { current().without(guard -> guard.term == term && guard.isUntilUnlock()).stay(); }
+    public static void leave(Term term) {
+        current().without(guard -> guard.term == term && guard.isUntilUnlock()).stay();
+    }
 
-private static void lift(TermSessions guard) {
+    private static void lift(TermSessions guard) {
         try (var _ = RunContext.current().withSessions(null).unwatched().enter()) {
             guard.lift();
         }

@@ -195,11 +195,11 @@ final class MarkedSession {
     }
 
     private Connection second() throws SQLException {
-Connection spare = SpareConnections.ifBeside(SpareConnections.besideExhausted(source, () -> "none"), physical);
-return spare == null ? more.open() : spare;
-}
+        Connection spare = SpareConnections.ifBeside(SpareConnections.besideExhausted(source, () -> "none"), physical);
+        return spare == null ? more.open() : spare;
+    }
 
-/** Logs only at DEBUG, because the job has seen the failure too if it concerns the job's work. */
+    /** Logs only at DEBUG, because the job has seen the failure too if it concerns the job's work. */
     private static void logFailure(Exception failure) {
         LOG.debug("marked-session-discarded cause=\"{}\"", LogText.escaped(SqlFailures.summary(failure)));
     }

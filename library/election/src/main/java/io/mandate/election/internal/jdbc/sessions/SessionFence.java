@@ -125,16 +125,20 @@ public final class SessionFence {
     }
 
     /**
- * Returns why a primary lacks the guard's tables for good.
- *
- * @param createsNow whether to create them if the settings allow that; otherwise only a login that cannot is examined
- */
-public static Optional<SQLException> lackOfTables(Connections connections, Settings settings, boolean createsNow) {
-try (Connection connection = connections.open(); AutoCommit idle = AutoCommit.on(connection)) {
-if (OwnSessions.isReplica(idle.connection()) || !(createsNow || OwnSessions.marksOf(connection).writesButCannotCreate(connection))) {
-return Optional.empty();
-}
-return FenceTables.lack(connection, new GuardSchema(settings.schema()), settings.timeout(), settings.createsTables());
+     * Returns why a primary lacks the guard's tables for good.
+     *
+     * @param createsNow whether to create them if the settings allow that; otherwise only a login that cannot is
+     *     examined
+     */
+    public static Optional<SQLException> lackOfTables(Connections connections, Settings settings, boolean createsNow) {
+        try (Connection connection = connections.open();
+                AutoCommit idle = AutoCommit.on(connection)) {
+            if (OwnSessions.isReplica(idle.connection())
+                    || !(createsNow || OwnSessions.marksOf(connection).writesButCannotCreate(connection))) {
+                return Optional.empty();
+            }
+            return FenceTables.lack(
+                    connection, new GuardSchema(settings.schema()), settings.timeout(), settings.createsTables());
         } catch (SQLException | RuntimeException foundAtFirstUse) {
             return Optional.empty();
         }

@@ -60,15 +60,21 @@ public final class DriverInternals {
         }
     }
 
-    /** Whether PostgreSQL's driver shows that the open transaction has had no failure, after which it would not commit. */
-public static boolean isKnownToBeSound(Connection connection) throws SQLException {
-try {
-Object own = innermost(connection);
-return own.getClass().getPackageName().equals("org.postgresql.jdbc") && get(own, "getTransactionState").toString().equals("OPEN");
-} catch (ReflectiveOperationException otherVersion) { return false; } }
+    /**
+     * Whether PostgreSQL's driver shows that the open transaction has had no failure, after which it would not commit.
+     */
+    public static boolean isKnownToBeSound(Connection connection) throws SQLException {
+        try {
+            Object own = innermost(connection);
+            return own.getClass().getPackageName().equals("org.postgresql.jdbc")
+                    && get(own, "getTransactionState").toString().equals("OPEN");
+        } catch (ReflectiveOperationException otherVersion) {
+            return false;
+        }
+    }
 
-/**
- * Sends a query in PostgreSQL's simple protocol, and returns its first value. Proxies answer a SHOW themselves only
+    /**
+     * Sends a query in PostgreSQL's simple protocol, and returns its first value. Proxies answer a SHOW themselves only
      * in that protocol.
      */
     public static @Nullable String simpleQuery(Connection connection, String sql) throws SQLException {

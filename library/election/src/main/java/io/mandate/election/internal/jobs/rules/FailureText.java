@@ -1,12 +1,12 @@
 package io.mandate.election.internal.jobs.rules;
 
-import java.net.URISyntaxException;
 import io.mandate.election.JobRun;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.net.URISyntaxException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,11 +22,12 @@ public final class FailureText {
     private static final Pattern CLASS = Pattern.compile("[\\p{javaJavaIdentifierPart}.]+(?=: |; |$)");
 
     /** A URL after its scheme, also in JSON. One with a blank goes on while its words look like a path or a query. */
-private static final Pattern URL = Pattern.compile(":(?://|\\\\/\\\\/)([^\\s\"]*+(?: [^\\s\"&/]*+[&/][^\\s\"]*+)*+)");
+    private static final Pattern URL =
+            Pattern.compile(":(?://|\\\\/\\\\/)([^\\s\"]*+(?: [^\\s\"&/]*+[&/][^\\s\"]*+)*+)");
 
-private static final Pattern JDBC_WITHOUT_HOST = Pattern.compile("(jdbc:\\w+:)(?![\\w:]*//)[^\\s\"]+");
+    private static final Pattern JDBC_WITHOUT_HOST = Pattern.compile("(jdbc:\\w+:)(?![\\w:]*//)[^\\s\"]+");
 
-private static final int READ_CHARS_MAX = 4_000;
+    private static final int READ_CHARS_MAX = 4_000;
     private static final int CAUSE_CHARS_MAX = 200;
     private static final int PIECE_CHARS_MAX = 40;
     private static final int PIECES_MAX = 5;
@@ -63,10 +64,12 @@ private static final int READ_CHARS_MAX = 4_000;
         boolean isWrapped = Attempts.Obstacle.of(thrown) != Attempts.Obstacle.NONE
                 || (thrown instanceof UndeclaredThrowableException && thrown.getCause() != null);
         Throwable own = isWrapped ? Objects.requireNonNull(thrown.getCause()) : thrown;
-        return policy.messagesKept().isZero() ? own.getClass().getName() : of(own); }
+        return policy.messagesKept().isZero() ? own.getClass().getName() : of(own);
+    }
 
-/** As {@link #of(Throwable, JobPolicy)}, with the messages. */
-public static String of(Throwable own) { String text = JobRecordText.shortened(lineOf(own));
+    /** As {@link #of(Throwable, JobPolicy)}, with the messages. */
+    public static String of(Throwable own) {
+        String text = JobRecordText.shortened(lineOf(own));
         String cause = JobRecordText.shortened(lineOf(rootOf(own)), CAUSE_CHARS_MAX);
         return rootOf(own) == own || text.contains(cause) ? text : text + "; caused by " + cause;
     }
@@ -80,7 +83,9 @@ public static String of(Throwable own) { String text = JobRecordText.shortened(l
 
     private static String lineOf(Throwable thrown) {
         String message = thrown.getLocalizedMessage();
-if (message != null && rootOf(thrown) instanceof URISyntaxException malformed) { message = message.replace(malformed.getInput(), malformed.getInput().replaceAll("[\\s\"]", "_")); }
+        if (message != null && rootOf(thrown) instanceof URISyntaxException malformed) {
+            message = message.replace(malformed.getInput(), malformed.getInput().replaceAll("[\\s\"]", "_"));
+        }
         return thrown.getClass().getName()
                 + (message == null
                         ? ""
@@ -89,19 +94,23 @@ if (message != null && rootOf(thrown) instanceof URISyntaxException malformed) {
                                         message.strip().lines().findFirst().orElse("")));
     }
 
-/** Keeps only the scheme and the host of each URL, because a login, a path or a query can have a secret. */
-private static String withoutSecrets(String line) {
-String text = JDBC_WITHOUT_HOST.matcher(JobRecordText.shortened(line, READ_CHARS_MAX)).replaceAll("$1…");
-return URL.matcher(text).replaceAll(url -> Matcher.quoteReplacement("://" + hostOf(url.group(1))));
-}
+    /** Keeps only the scheme and the host of each URL, because a login, a path or a query can have a secret. */
+    private static String withoutSecrets(String line) {
+        String text = JDBC_WITHOUT_HOST
+                .matcher(JobRecordText.shortened(line, READ_CHARS_MAX))
+                .replaceAll("$1…");
+        return URL.matcher(text).replaceAll(url -> Matcher.quoteReplacement("://" + hostOf(url.group(1))));
+    }
 
-private static String hostOf(String afterScheme) {
-String authority = afterScheme.split("[/?#;\\\\ ]", 2)[0];
-String rest = afterScheme.substring(authority.length());
-// A password may have any character, so what looks like the host may be a part of it.
-boolean isInDoubt = rest.contains("@") && (authority.contains(":") || authority.contains("@"));
-return isInDoubt ? "…" : authority.substring(authority.lastIndexOf('@') + 1) + (rest.length() > 1 ? "/…" : rest);
-}
+    private static String hostOf(String afterScheme) {
+        String authority = afterScheme.split("[/?#;\\\\ ]", 2)[0];
+        String rest = afterScheme.substring(authority.length());
+        // A password may have any character, so what looks like the host may be a part of it.
+        boolean isInDoubt = rest.contains("@") && (authority.contains(":") || authority.contains("@"));
+        return isInDoubt
+                ? "…"
+                : authority.substring(authority.lastIndexOf('@') + 1) + (rest.length() > 1 ? "/…" : rest);
+    }
 
     /** Returns the job without the exception messages that are older than {@code kept}. The class names stay. */
     static JobRecord expired(JobRecord job, Duration kept, Instant now) {

@@ -3,7 +3,6 @@ package io.mandate.election.internal.jobs.rules;
 import static io.mandate.election.internal.jobs.stored.Times.earlier;
 import static io.mandate.election.internal.jobs.stored.Times.later;
 
-import io.mandate.election.internal.time.cron.MovedSlot;
 import io.mandate.election.JobRun;
 import io.mandate.election.Schedule;
 import io.mandate.election.internal.jobs.stored.Control;
@@ -15,6 +14,7 @@ import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
 import io.mandate.election.internal.jobs.stored.SlotRecord;
 import io.mandate.election.internal.jobs.stored.Times;
 import io.mandate.election.internal.jobs.stored.Unfinished;
+import io.mandate.election.internal.time.cron.MovedSlot;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -91,34 +91,45 @@ final class OwnSchedule {
         if (policy.trigger().isPresent()) {
             return isInForce(job) ? job : adoptedByTrigger(job, now);
         }
-        // Cut off a stretch that ends in the future for no moved slot, because a leader with a wrong clock has written it.
+        // Cut off a stretch that ends in the future for no moved slot, because a leader with a wrong clock has written
+        // it.
         Instant believed = now.plus(policy.clockTolerance());
 
         List<Stretch> stretches = new ArrayList<>();
         for (Stretch each : job.progress().stretches()) {
-boolean keepsMovedSlot = each.until().isBefore(now.plus(MovedSlot.DISTANCE_MAX)) && isDaily(each.schedule(), now) && isDaily(text, now);
-stretches.add(keepsMovedSlot ? each : new Stretch(each.schedule(), earlier(each.until(), believed)));
-}
+            boolean keepsMovedSlot = each.until().isBefore(now.plus(MovedSlot.DISTANCE_MAX))
+                    && isDaily(each.schedule(), now)
+                    && isDaily(text, now);
+            stretches.add(keepsMovedSlot ? each : new Stretch(each.schedule(), earlier(each.until(), believed)));
+        }
         if (!isInForce(job)) {
             Instant until = stretches.stream().map(Stretch::until).reduce(now, Times::later);
             // The former schedule stays in force until both times of a moved slot have passed.
-stretches.add(new Stretch(owedBy(job), movedSlot(job, until).map(moved -> later(moved.former(), moved.present())).orElse(until)));
+            stretches.add(new Stretch(
+                    owedBy(job),
+                    movedSlot(job, until)
+                            .map(moved -> later(moved.former(), moved.present()))
+                            .orElse(until)));
         }
         return withNext(job.scheduledBy(text).with(job.progress().withStretches(stretches)));
     }
 
     private static boolean isDaily(String schedule, Instant now) {
-return ScheduleText.cronOf(schedule).filter(cron -> MovedSlot.isDaily(cron, now)).isPresent();
-}
+        return ScheduleText.cronOf(schedule)
+                .filter(cron -> MovedSlot.isDaily(cron, now))
+                .isPresent();
+    }
 
-/** A slot from before the job's beginning does not count. */
-private Optional<MovedSlot> movedSlot(JobRecord job, Instant change) {
-return ScheduleText.cronOf(job.holder().schedule())
-.flatMap(former -> ScheduleText.cronOf(text).flatMap(present -> MovedSlot.at(change, former, present)))
-.filter(moved -> moved.former().isAfter(job.progress().through()) || job.runs().anyMatch(run -> !run.requested() && run.slot().equals(moved.former())));
-}
+    /** A slot from before the job's beginning does not count. */
+    private Optional<MovedSlot> movedSlot(JobRecord job, Instant change) {
+        return ScheduleText.cronOf(job.holder().schedule())
+                .flatMap(former -> ScheduleText.cronOf(text).flatMap(present -> MovedSlot.at(change, former, present)))
+                .filter(moved -> moved.former().isAfter(job.progress().through())
+                        || job.runs()
+                                .anyMatch(run -> !run.requested() && run.slot().equals(moved.former())));
+    }
 
-/** A changed trigger counts from now. A slot that is overdue stays due. */
+    /** A changed trigger counts from now. A slot that is overdue stays due. */
     private JobRecord adoptedByTrigger(JobRecord job, Instant now) {
         Progress before = job.progress().withStretches(List.of());
         boolean isOverdue = before.next().filter(now::isAfter).isPresent();
@@ -128,16 +139,19 @@ return ScheduleText.cronOf(job.holder().schedule())
                                 ? before
                                 : before.from(Times.later(before.through(), now), now)
                                         .withNext(nextInOtherZone(job, now)));
-}
+    }
 
-/**
- * Keeps a date from getting two slots or none because the leaders' zones differ. A changed expression takes effect at
- * once, as it does in the framework.
- */
-private Optional<Instant> nextInOtherZone(JobRecord job, Instant now) {
-return movedSlot(job, now).filter(moved -> ScheduleText.differOnlyInZone(job.holder().schedule(), text))
-.flatMap(moved -> moved.former().isAfter(now) ? Optional.of(moved.former()) : ScheduleText.cronOf(text).map(cron -> cron.apply(moved.present())));
-}
+    /**
+     * Keeps a date from getting two slots or none because the leaders' zones differ. A changed expression takes effect
+     * at once, as it does in the framework.
+     */
+    private Optional<Instant> nextInOtherZone(JobRecord job, Instant now) {
+        return movedSlot(job, now)
+                .filter(moved -> ScheduleText.differOnlyInZone(job.holder().schedule(), text))
+                .flatMap(moved -> moved.former().isAfter(now)
+                        ? Optional.of(moved.former())
+                        : ScheduleText.cronOf(text).map(cron -> cron.apply(moved.present())));
+    }
 
     /**
      * Returns the schedule text for the former schedule's outstanding slots. If one fixed delay replaces another, there

@@ -59,27 +59,30 @@ public final class ScheduleText {
                 Instant slot = Instant.parse(text.substring(SINGLE.length()));
                 return Optional.of(after -> slot.isAfter(after) ? slot : Timetable.NEVER);
             }
-return cronOf(text).map(cron -> cron);
-} catch (DateTimeException | IllegalArgumentException ofAnotherRelease) {
-return Optional.empty();
-}
-}
+            return cronOf(text).map(cron -> cron);
+        } catch (DateTimeException | IllegalArgumentException ofAnotherRelease) {
+            return Optional.empty();
+        }
+    }
 
-/** Returns the cron expression that a text has whole; empty for any other text. */
-static Optional<Cron> cronOf(String text) {
-if (!text.startsWith(CRON) || text.length() >= JobRecordText.TEXT_CHARS_MAX) {
-return Optional.empty();
-}
-try {
-int end = Math.max(text.lastIndexOf(' '), CRON.length());
-return Optional.of(Cron.parse(text.substring(CRON.length(), end), ZoneId.of(text.substring(end).strip())));
-} catch (DateTimeException | IllegalArgumentException unreadable) {
-return Optional.empty();
-}
-}
+    /** Returns the cron expression that a text has whole; empty for any other text. */
+    static Optional<Cron> cronOf(String text) {
+        if (!text.startsWith(CRON) || text.length() >= JobRecordText.TEXT_CHARS_MAX) {
+            return Optional.empty();
+        }
+        try {
+            int end = Math.max(text.lastIndexOf(' '), CRON.length());
+            return Optional.of(Cron.parse(
+                    text.substring(CRON.length(), end),
+                    ZoneId.of(text.substring(end).strip())));
+        } catch (DateTimeException | IllegalArgumentException unreadable) {
+            return Optional.empty();
+        }
+    }
 
-/** Whether two texts differ at most in their last word, which is the zone of a cron expression. */
-static boolean differOnlyInZone(String one, String other) {
-return one.regionMatches(0, other, 0, one.lastIndexOf(' ') + 1) && one.lastIndexOf(' ') == other.lastIndexOf(' ');
-}
+    /** Whether two texts differ at most in their last word, which is the zone of a cron expression. */
+    static boolean differOnlyInZone(String one, String other) {
+        return one.regionMatches(0, other, 0, one.lastIndexOf(' ') + 1)
+                && one.lastIndexOf(' ') == other.lastIndexOf(' ');
+    }
 }

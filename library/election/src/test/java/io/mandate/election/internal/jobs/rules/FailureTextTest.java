@@ -2,10 +2,12 @@ package io.mandate.election.internal.jobs.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
+
 import java.net.URI;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class FailureTextTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -24,6 +26,8 @@ class FailureTextTest {
 
     @Test
     void aMalformedUrlIsCutAsAWhole() {
-        assertThat(FailureText.of(catchThrowable(() -> URI.create("https://a.example/?q=a b c&key=SECRET")))).contains("a.example").doesNotContain("SECRET");
+        assertThat(FailureText.of(catchThrowable(() -> URI.create("https://a.example/?q=a b c&key=SECRET"))))
+                .contains("a.example")
+                .doesNotContain("SECRET");
     }
 }

@@ -3,33 +3,33 @@ package io.mandate.election.internal.jobs.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.election.spi.FrameworkJobs;
-import io.mandate.election.spi.trigger.JobTrigger;
-import io.mandate.election.internal.Proxies;
-import java.util.function.Function;
-import java.time.LocalDate;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.Random;
 import io.mandate.election.FailedRuns;
 import io.mandate.election.JobRun;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Schedule;
 import io.mandate.election.SkippedSlots;
 import io.mandate.election.SkippedSlots.Reason;
+import io.mandate.election.internal.Proxies;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.internal.jobs.stored.SlotRecord;
 import io.mandate.election.internal.shared.JobForm;
+import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.election.spi.trigger.JobTrigger;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
@@ -49,14 +49,24 @@ class JobRulesTest {
     private JobRecord job;
 
     private static JobPolicy policy(Schedule schedule, MissedRuns missed) {
-return policy(schedule, missed, Optional.empty());
-}
+        return policy(schedule, missed, Optional.empty());
+    }
 
-private static JobPolicy policy(Schedule schedule, MissedRuns missed, Optional<JobTrigger> trigger) {
-return new JobPolicy(schedule, missed, FailedRuns.NEXT_SLOT, MINUTE, MINUTE, 2, false, Duration.ofDays(7), trigger, JobForm.UNKNOWN);
-}
+    private static JobPolicy policy(Schedule schedule, MissedRuns missed, Optional<JobTrigger> trigger) {
+        return new JobPolicy(
+                schedule,
+                missed,
+                FailedRuns.NEXT_SLOT,
+                MINUTE,
+                MINUTE,
+                2,
+                false,
+                Duration.ofDays(7),
+                trigger,
+                JobForm.UNKNOWN);
+    }
 
-/** As a leader that finds only a slot record. */
+    /** As a leader that finds only a slot record. */
     private void found(Schedule schedule, MissedRuns missed, Instant slot, boolean finished, Instant now) {
         rules = new JobRules(policy(schedule, missed));
         SlotRecord last = new SlotRecord(slot, 1, Optional.of(slot).filter(any -> finished));
@@ -94,48 +104,59 @@ return new JobPolicy(schedule, missed, FailedRuns.NEXT_SLOT, MINUTE, MINUTE, 2, 
     }
 
     /** Leaders take turns at random, and each has one of the schedules. */
-@ParameterizedTest
-@CsvSource({"0 3 * * *, UTC, 0 4 * * *, UTC", "0 1 * * *, UTC, 0 23 * * *, UTC", "0 3 * * *, Europe/Berlin, 0 3 * * *, America/New_York", "0 3 * * *, Asia/Tokyo, 0 3 * * *, America/Los_Angeles"})
-void eachDateHasOneSlotWhileTheTimeOfDayOrTheZoneChanges(String one, ZoneId itsZone, String other, ZoneId otherZone) {
-List<Schedule> both = List.of(Schedule.cron(one, itsZone), Schedule.cron(other, otherZone));
-Random random = new Random(7);
-Instant start = both.getFirst().next(NOON, NOON);
-found(both.getFirst(), MissedRuns.CATCH_UP, start, true, start);
-job = rules.taken(job, "shop", 1, start);
-Instant end = start.plus(Duration.ofDays(200));
-for (Instant now = start; now.isBefore(end); now = now.plus(Duration.ofMinutes(10))) {
-lead(now);
-if (random.nextInt(30) == 0) {
-rules = new JobRules(policy(both.get(random.nextInt(2)), MissedRuns.CATCH_UP));
-job = rules.taken(job, "shop", job.holder().token() + 1, now);
-}
-}
+    @ParameterizedTest
+    @CsvSource({
+        "0 3 * * *, UTC, 0 4 * * *, UTC",
+        "0 1 * * *, UTC, 0 23 * * *, UTC",
+        "0 3 * * *, Europe/Berlin, 0 3 * * *, America/New_York",
+        "0 3 * * *, Asia/Tokyo, 0 3 * * *, America/Los_Angeles"
+    })
+    void eachDateHasOneSlotWhileTheTimeOfDayOrTheZoneChanges(
+            String one, ZoneId itsZone, String other, ZoneId otherZone) {
+        List<Schedule> both = List.of(Schedule.cron(one, itsZone), Schedule.cron(other, otherZone));
+        Random random = new Random(7);
+        Instant start = both.getFirst().next(NOON, NOON);
+        found(both.getFirst(), MissedRuns.CATCH_UP, start, true, start);
+        job = rules.taken(job, "shop", 1, start);
+        Instant end = start.plus(Duration.ofDays(200));
+        for (Instant now = start; now.isBefore(end); now = now.plus(Duration.ofMinutes(10))) {
+            lead(now);
+            if (random.nextInt(30) == 0) {
+                rules = new JobRules(policy(both.get(random.nextInt(2)), MissedRuns.CATCH_UP));
+                job = rules.taken(job, "shop", job.holder().token() + 1, now);
+            }
+        }
 
-List<LocalDate> dates = ran.stream()
-.map(slot -> LocalDate.ofInstant(slot, both.getFirst().next(slot.minusSeconds(1), slot).equals(slot) ? itsZone : otherZone))
-.toList();
-assertThat(dates).hasSizeGreaterThan(197).isEqualTo(dates.getFirst().datesUntil(dates.getLast().plusDays(1)).toList());
-assertThat(skipped).isEmpty();
-}
+        List<LocalDate> dates = ran.stream()
+                .map(slot -> LocalDate.ofInstant(
+                        slot, both.getFirst().next(slot.minusSeconds(1), slot).equals(slot) ? itsZone : otherZone))
+                .toList();
+        assertThat(dates)
+                .hasSizeGreaterThan(197)
+                .isEqualTo(
+                        dates.getFirst().datesUntil(dates.getLast().plusDays(1)).toList());
+        assertThat(skipped).isEmpty();
+    }
 
-private static JobRules byTrigger(String description) {
-JobTrigger trigger = Proxies.of(JobTrigger.class, (method, arguments) -> description);
-return new JobRules(policy(FrameworkJobs.schedule(trigger), MissedRuns.SKIP, Optional.of(trigger)));
-}
+    private static JobRules byTrigger(String description) {
+        JobTrigger trigger = Proxies.of(JobTrigger.class, (method, arguments) -> description);
+        return new JobRules(policy(FrameworkJobs.schedule(trigger), MissedRuns.SKIP, Optional.of(trigger)));
+    }
 
-@Test
-void aFrameworksCronKeepsOneSlotForEachDateAcrossZonesAndTakesAnotherTimeAtOnce() {
-found(Schedule.cron("0 0 11 * * *", ZoneId.of("UTC")), MissedRuns.CATCH_UP, hours(-25), true, NOON);
-job = rules.taken(job, "shop", 1, NOON);
-lead(NOON);
-job = rules.withNext(job);
-Function<String, Optional<Instant>> next = text -> byTrigger(text).taken(job, "shop", 2, NOON).progress().next();
+    @Test
+    void aFrameworksCronKeepsOneSlotForEachDateAcrossZonesAndTakesAnotherTimeAtOnce() {
+        found(Schedule.cron("0 0 11 * * *", ZoneId.of("UTC")), MissedRuns.CATCH_UP, hours(-25), true, NOON);
+        job = rules.taken(job, "shop", 1, NOON);
+        lead(NOON);
+        job = rules.withNext(job);
+        Function<String, Optional<Instant>> next =
+                text -> byTrigger(text).taken(job, "shop", 2, NOON).progress().next();
 
-assertThat(next.apply("cron 0 0 11 * * * -03:00")).contains(hours(26));
-assertThat(next.apply("cron 0 0 14 * * * UTC")).isEmpty();
-}
+        assertThat(next.apply("cron 0 0 11 * * * -03:00")).contains(hours(26));
+        assertThat(next.apply("cron 0 0 14 * * * UTC")).isEmpty();
+    }
 
-private static Instant hours(int hours) {
+    private static Instant hours(int hours) {
         return NOON.plus(Duration.ofHours(hours));
     }
 

@@ -1,6 +1,5 @@
 package io.mandate.spring.boot.console;
 
-import java.util.Optional;
 import io.mandate.console.page.ConsoleFiles;
 import io.mandate.console.store.Refusal;
 import io.mandate.console.store.StoreConsole;
@@ -9,6 +8,7 @@ import io.mandate.console.view.Query;
 import java.net.HttpURLConnection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.springframework.util.MimeTypeUtils;
 import org.springframework.web.util.HtmlUtils;
@@ -23,9 +23,10 @@ final class ApplicationConsole implements AutoCloseable {
 
     private final StoreConsole console;
     private final Optional<OutboxSection> outbox;
-private final boolean allowsActions;
+    private final boolean allowsActions;
 
-    ApplicationConsole(ApplicationStore store, Optional<OutboxSection> outbox, boolean allowsActions) { this.outbox = outbox;
+    ApplicationConsole(ApplicationStore store, Optional<OutboxSection> outbox, boolean allowsActions) {
+        this.outbox = outbox;
         this.console = new StoreConsole(store, store::names, allowsActions);
         this.allowsActions = allowsActions;
     }
@@ -42,8 +43,11 @@ private final boolean allowsActions;
                         () -> view(
                                 exchange.parameter("section"),
                                 new Query(exchange.parameter("key"), exchange.parameter("name"))));
-            case "sections" -> data(exchange, () -> new Fields().with("outbox", outbox.isPresent()).json());
-case "csrf" -> data(exchange, () -> exchange.csrf().get().json());
+            case "sections" ->
+                data(
+                        exchange,
+                        () -> new Fields().with("outbox", outbox.isPresent()).json());
+            case "csrf" -> data(exchange, () -> exchange.csrf().get().json());
             default ->
                 respond(
                         HttpURLConnection.HTTP_OK,
@@ -52,13 +56,17 @@ case "csrf" -> data(exchange, () -> exchange.csrf().get().json());
     }
 
     private String view(String section, Query query) {
-return section.equals("OUTBOX") ? outbox().view(query.prefix(), allowsActions) : console.view(0, section, query);
-}
+        return section.equals("OUTBOX")
+                ? outbox().view(query.prefix(), allowsActions)
+                : console.view(0, section, query);
+    }
 
-private OutboxSection outbox() { return outbox.orElseThrow(() -> new Refusal(Refusal.NOT_FOUND, "this application has no outbox")); }
+    private OutboxSection outbox() {
+        return outbox.orElseThrow(() -> new Refusal(Refusal.NOT_FOUND, "this application has no outbox"));
+    }
 
-/**
- * Returns the last segment of the request's path. The page's URLs are relative to it, so that they work behind a
+    /**
+     * Returns the last segment of the request's path. The page's URLs are relative to it, so that they work behind a
      * proxy that adds a prefix.
      */
     private static String lastSegment(Exchange exchange) {
@@ -84,7 +92,11 @@ private OutboxSection outbox() { return outbox.orElseThrow(() -> new Refusal(Ref
                         Refusal.FORBIDDEN,
                         "this console only reads: set management.endpoint." + ID + ".access=unrestricted");
             }
-            if (action.endsWith("_MESSAGE")) { outbox().decide(job, action); } else { console.steer(0, election, job, action); }
+            if (action.endsWith("_MESSAGE")) {
+                outbox().decide(job, action);
+            } else {
+                console.steer(0, election, job, action);
+            }
             return "{}";
         });
     }

@@ -1,10 +1,10 @@
 package io.mandate.spring.boot.console;
 
-import org.springframework.beans.factory.ListableBeanFactory;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
 import java.util.List;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -39,11 +39,18 @@ public class ConsoleAutoConfiguration {
 
     @Bean
     ApplicationConsole mandateConsole(
-            LeaseStore store, ApplicationCandidates candidates, JoinedElections joined, ListableBeanFactory beans, Environment environment) { List<String> further = Binder.get(environment)
+            LeaseStore store,
+            ApplicationCandidates candidates,
+            JoinedElections joined,
+            ListableBeanFactory beans,
+            Environment environment) {
+        List<String> further = Binder.get(environment)
                 .bind(ApplicationStore.NAMES, Bindable.listOf(String.class))
                 .orElseGet(List::of);
         return new ApplicationConsole(
-                new ApplicationStore(store, candidates, joined, further), OutboxSection.in(beans), allowsActions(environment));
+                new ApplicationStore(store, candidates, joined, further),
+                OutboxSection.in(beans),
+                allowsActions(environment));
     }
 
     /** Spring Boot's resolver would also take {@code enabled=true} for unrestricted access, which nobody expects. */

@@ -52,7 +52,8 @@ record Exchange(
         if (site == null && !LITERAL_HOST.matcher(host).matches() && isOpenOnLoopback.getAsBoolean()) {
             throw new Refusal(
                     Refusal.FORBIDDEN,
-                    "on loopback and without a login, the console obeys no host name, which any page could have pointed here: open it at localhost or by HTTPS, or require a login");
+                    "on loopback and without a login, the console obeys no host name, which any page could"
+                            + " have pointed here: open it at localhost or by HTTPS, or require a login");
         }
     }
 

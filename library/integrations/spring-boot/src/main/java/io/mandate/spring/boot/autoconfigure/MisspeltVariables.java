@@ -40,7 +40,8 @@ final class MisspeltVariables {
 
     private static void warnIfMisspelt(String variable, Set<String> known) {
         String letters = letters(variable);
-        if (!letters.startsWith(OURS) || letters.startsWith(OURS + "outbox")
+        if (!letters.startsWith(OURS)
+                || letters.startsWith(OURS + "outbox")
                 || known.stream().anyMatch(name -> letters(name).equals(letters))) {
             return;
         }

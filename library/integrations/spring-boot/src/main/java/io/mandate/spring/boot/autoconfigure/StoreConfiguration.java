@@ -60,7 +60,7 @@ class StoreConfiguration {
         try {
             LeaseStore store = open(properties, dataSources, environment, beans);
             followTtlUnlessSet(store, "mandate.store", environment);
-UndeclaredReplication.refuse(store, properties, beans.getBeanClassLoader());
+            UndeclaredReplication.refuse(store, properties, beans.getBeanClassLoader());
             for (String dataSource : beans.getBeanNamesForType(DataSource.class, false, false)) {
                 beans.registerDependentBean(dataSource, "mandateStore"); // so that it is closed later
             }

@@ -1,12 +1,12 @@
 package io.mandate.spring.boot.autoconfigure;
 
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreException;
+import io.mandate.store.jdbc.Replication;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import io.mandate.election.store.LeaseStore;
 import org.springframework.util.ClassUtils;
-import io.mandate.election.store.StoreException;
-import java.util.List;
-import io.mandate.store.jdbc.Replication;
 
 /** Fails the startup if the store refuses a server of MySQL whose replication is not declared, and no job would run. */
 final class UndeclaredReplication {

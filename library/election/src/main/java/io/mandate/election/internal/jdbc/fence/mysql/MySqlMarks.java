@@ -153,18 +153,18 @@ public final class MySqlMarks implements SessionMarks {
     }
 
     /** These views lack the privileges of roles, so only a login that has its privileges itself is recognized. */
-@Override
-public boolean writesButCannotCreate(Connection connection) throws SQLException {
-String own = " WHERE grantee = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')";
-List<String> granted = Sql.of("SELECT privilege_type FROM information_schema.user_privileges" + own)
-.plus(" UNION SELECT privilege_type FROM information_schema.schema_privileges" + own)
-.plus(" AND DATABASE() LIKE table_schema")
-.rows(connection, Sql.UNTIMED, row -> row.getString(1));
-return granted.contains("INSERT") && !granted.contains("CREATE");
-}
+    @Override
+    public boolean writesButCannotCreate(Connection connection) throws SQLException {
+        String own = " WHERE grantee = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')";
+        List<String> granted = Sql.of("SELECT privilege_type FROM information_schema.user_privileges" + own)
+                .plus(" UNION SELECT privilege_type FROM information_schema.schema_privileges" + own)
+                .plus(" AND DATABASE() LIKE table_schema")
+                .rows(connection, Sql.UNTIMED, row -> row.getString(1));
+        return granted.contains("INSERT") && !granted.contains("CREATE");
+    }
 
-@Override
-public String identity(Connection connection) throws SQLException {
+    @Override
+    public String identity(Connection connection) throws SQLException {
         return MySqlSession.url(connection)
                 + Sql.of("SELECT CONCAT_WS(' ', CURRENT_USER(), DATABASE())" + ON_PRIMARY)
                         .rows(connection, Sql.UNTIMED, row -> row.getString(1));

@@ -190,12 +190,13 @@ public final class PostgresMarks implements SessionMarks {
     }
 
     @Override
-public boolean writesButCannotCreate(Connection connection) throws SQLException {
-return mayOwnTables(connection) && !isTrue(connection, "coalesce(has_schema_privilege(current_schema(), 'CREATE'), false)");
-}
+    public boolean writesButCannotCreate(Connection connection) throws SQLException {
+        return mayOwnTables(connection)
+                && !isTrue(connection, "coalesce(has_schema_privilege(current_schema(), 'CREATE'), false)");
+    }
 
-@Override
-public String identity(Connection connection) throws SQLException {
+    @Override
+    public String identity(Connection connection) throws SQLException {
         return MySqlSession.url(connection)
                 + text(connection, onPrimary("concat_ws(' ', current_user, current_schemas(false))"));
     }
@@ -281,8 +282,8 @@ public String identity(Connection connection) throws SQLException {
     /** A transaction has a lock on its fence's table, and the number of a mark contains that table's OID. */
     @Override
     public List<String> otherHomes(FenceTable table) throws SQLException {
-        return onPrimary(Sql.of(
-                                "nspname FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace")
+        return onPrimary(Sql.of("nspname FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid"
+                                + " = relnamespace")
                         .plus(" WHERE relname = ? AND c.oid <> to_regclass(?)", FenceTable.NAME, table.name())
                         .plus(" AND c.oid::bigint IN (SELECT coalesce(relation::bigint,")
                         .plus(" (((classid::bigint << 32) | objid::bigint) # ?::bigint) >> 16)", hashOf(table))

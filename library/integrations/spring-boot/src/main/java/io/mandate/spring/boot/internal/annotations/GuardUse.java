@@ -60,7 +60,8 @@ public enum GuardUse {
     public static boolean hasLocks(ConfigurableListableBeanFactory beans) {
         return declares(
                 beans,
-                (method, type) -> AnnotatedElementUtils.findAllMergedAnnotations(method, WithLock.class).stream().anyMatch(WithLock::guarded));
+                (method, type) -> AnnotatedElementUtils.findAllMergedAnnotations(method, WithLock.class).stream()
+                        .anyMatch(WithLock::guarded));
     }
 
     /** Whether a bean takes locks of ShedLock, by its annotation or in code. */

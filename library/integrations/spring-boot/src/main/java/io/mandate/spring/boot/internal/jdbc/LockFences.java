@@ -1,7 +1,5 @@
 package io.mandate.spring.boot.internal.jdbc;
 
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.transaction.support.ResourceHolder;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
@@ -18,7 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.transaction.support.ResourceHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Puts the calls of {@code @WithLock} methods under the {@link LockGuard}. Thread-safe. */
@@ -40,21 +40,20 @@ public final class LockFences {
             EntityRefresh entities,
             Consumer<WatchedDataSource> preparation) {
         this.beans = beans;
-        this.guard = new LockGuard(
-                settings,
-                createsTables,
-                LockFences::ormOnlyReads,
-                ConnectionProxy.class);
+        this.guard = new LockGuard(settings, createsTables, LockFences::ormOnlyReads, ConnectionProxy.class);
         this.leftOut = leftOut;
         this.entities = entities;
         this.preparation = preparation;
     }
 
     private static boolean ormOnlyReads() {
-return !TransactionSynchronizationManager.isActualTransactionActive() && TransactionSynchronizationManager.getResourceMap().values().stream().anyMatch(resource -> resource instanceof ResourceHolder && !(resource instanceof ConnectionHolder));
-}
+        return !TransactionSynchronizationManager.isActualTransactionActive()
+                && TransactionSynchronizationManager.getResourceMap().values().stream()
+                        .anyMatch(resource ->
+                                resource instanceof ResourceHolder && !(resource instanceof ConnectionHolder));
+    }
 
-/** Makes the guard see all connections from now on. */
+    /** Makes the guard see all connections from now on. */
     public void use() {
         isUsed = true;
     }

@@ -1,7 +1,5 @@
 package io.mandate.spring.boot.internal.jdbc;
 
-import java.util.LinkedHashMap;
-import java.util.Collections;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
@@ -10,11 +8,12 @@ import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.properties.JobSettings;
 import io.mandate.spring.boot.internal.properties.JobSettings.SessionGuarding;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -38,7 +37,7 @@ public final class SessionGuards {
     private volatile SessionGuard guard;
 
     /** The data sources that were checked and route to no others, with the main one first. */
-private final Map<String, WatchedDataSource> plain = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Map<String, WatchedDataSource> plain = Collections.synchronizedMap(new LinkedHashMap<>());
 
     /** @param settings applies the properties to a guard */
     public SessionGuards(ListableBeanFactory beans, SessionGuarding guarding, UnaryOperator<SessionGuard> settings) {
@@ -63,18 +62,21 @@ private final Map<String, WatchedDataSource> plain = Collections.synchronizedMap
     /** Checks what the application's other beans and migrations decide, if any work has asked for the guard. */
     public void checkAfterStartup() {
         plain.forEach((name, watched) -> {
-try {
-if (DataSourceBeans.isMain(beans, name)) {
-DataSourceBeans.requireNoBypass(beans, watched);
-guard.requireTables(watched);
-} else {
-guard.requireTablesIfWritten(watched);
-}
-} catch (GuardException missing) {
-throw new MandateConfigurationException(missing, "Do one of these for the data source '" + name + "', or set guarded = false on Mandate's annotations.");
-}
-});
-}
+            try {
+                if (DataSourceBeans.isMain(beans, name)) {
+                    DataSourceBeans.requireNoBypass(beans, watched);
+                    guard.requireTables(watched);
+                } else {
+                    guard.requireTablesIfWritten(watched);
+                }
+            } catch (GuardException missing) {
+                throw new MandateConfigurationException(
+                        missing,
+                        "Do one of these for the data source '" + name
+                                + "', or set guarded = false on Mandate's annotations.");
+            }
+        });
+    }
 
     /** Fails the startup if a job could write through R2DBC, unless the application has said that it may. */
     public void requireNoR2dbc() {
@@ -103,7 +105,8 @@ throw new MandateConfigurationException(missing, "Do one of these for the data s
                 .leaveOut(guarding.unguardedDataSources(), guarded.isEmpty() || (hasMain && !guardsMain));
         if (beans.getBean(JobSettings.class).direct().url() != null && !guardsMain) {
             throw new IllegalArgumentException(JobSettings.DIRECT_URL
-                    + " stands for the only or primary data source, and the guard has none: remove the property, or make one of "
+                    + " stands for the only or primary data source, and the guard has none: remove the"
+                    + " property, or make one of "
                     + guarded.keySet() + " @Primary");
         }
         guarded.forEach(this::check);
@@ -124,7 +127,7 @@ throw new MandateConfigurationException(missing, "Do one of these for the data s
         try {
             guard = guard.and(watched);
             if (Tenants.routingIn(watched) == null) {
-plain.put(name, ofBean);
+                plain.put(name, ofBean);
             }
         } catch (GuardException unfit) {
             // Only the guard's statements have failed. Jobs may never use a further data source, so that need not stop

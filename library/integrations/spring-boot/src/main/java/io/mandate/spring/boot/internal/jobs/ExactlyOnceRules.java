@@ -47,7 +47,8 @@ final class ExactlyOnceRules {
                             + " MissedRuns.LATEST for a single run");
         } else if (ProviderLocks.intercepts(bean, method)) {
             throw new IllegalArgumentException(
-                    "a held @SchedulerLock would skip slots, which then count as done: remove it, and the calls of LockAssert. To leave ShedLock"
+                    "a held @SchedulerLock would skip slots, which then count as done: remove it, and the"
+                            + " calls of LockAssert. To leave ShedLock"
                             + " in a rolling deployment, first deploy @Scheduled with @LeaderOnly beside it");
         } else if (!parameters.contains(Pieces.class) && (retries(method) || retries(AopUtils.getTargetClass(bean)))) {
             throw new IllegalArgumentException(

@@ -12,7 +12,6 @@ import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
 import io.mandate.spring.boot.internal.annotations.GuardedMethods;
 import io.mandate.spring.boot.internal.annotations.JobNames;
 import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
-import io.mandate.spring.boot.internal.annotations.SpringClasses;
 import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidate;
 import io.mandate.spring.boot.internal.candidates.ApplicationCandidates;
@@ -142,7 +141,9 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 : Map.of();
     }
 
-private static boolean isCandidate(Class<?> type) { return AnnotationUtils.isCandidateClass(type, LeaderOnly.class); }
+    private static boolean isCandidate(Class<?> type) {
+        return AnnotationUtils.isCandidateClass(type, LeaderOnly.class);
+    }
 
     private void add(String name, Class<?> type) {
         LeaderOnly ofBean = beans.findAnnotationOnBean(name, LeaderOnly.class, false);

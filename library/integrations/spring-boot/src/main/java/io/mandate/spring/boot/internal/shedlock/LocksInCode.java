@@ -74,7 +74,9 @@ public final class LocksInCode implements BeanPostProcessor, DisposableBean {
             RequestAttributes request = RequestContextHolder.getRequestAttributes();
             if (request != null) {
                 request.registerDestructionCallback(
-                        "mandate-lock/" + term.election() + "/" + term.token(), () -> SessionGuard.leaveLock(term), RequestAttributes.SCOPE_REQUEST);
+                        "mandate-lock/" + term.election() + "/" + term.token(),
+                        () -> SessionGuard.leaveLock(term),
+                        RequestAttributes.SCOPE_REQUEST);
             }
         }
     }
