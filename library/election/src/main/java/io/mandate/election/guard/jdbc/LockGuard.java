@@ -6,7 +6,6 @@ import io.mandate.election.internal.jdbc.locks.LockedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
@@ -25,23 +24,28 @@ public final class LockGuard {
      * Creates a guard.
      *
      * @param settings gives the settings for a data source, without a resource
-     * @param ormOnlyReads whether the calling thread has an ORM's session but no transaction, as with open-in-view
      * @param proxyType the framework's interface for the proxies of connections, whose only own method returns the
      *     connection behind the proxy
      */
     public LockGuard(
             Function<DataSource, JdbcGuardBuilder> settings,
             boolean createsTables,
-            BooleanSupplier ormOnlyReads,
             Class<? extends Connection> proxyType) {
         this.locks = new GuardedLocks(
-                source -> settings.apply(source).resource("locks").options(), createsTables, ormOnlyReads);
+                source -> settings.apply(source).resource("locks").options(), createsTables);
         this.proxyType = proxyType;
     }
 
     /** Guards the threads that work in this term of a lock. */
     public void cover(Term lock) {
         locks.add(lock);
+    }
+
+    /**
+     * Returns whether an open transaction has passed the fence of a covered lock. The lock's next holder would end it.
+     */
+    public boolean isPassed(Term lock) {
+        return locks.isPassed(lock);
     }
 
     /**

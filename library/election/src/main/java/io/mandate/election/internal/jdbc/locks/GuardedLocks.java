@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
@@ -42,11 +41,8 @@ public final class GuardedLocks {
 
     private final Function<DataSource, JdbcGuardOptions> settings;
     private final boolean createsTables;
-    private final BooleanSupplier ormOnlyReads;
 
-    public GuardedLocks(
-            Function<DataSource, JdbcGuardOptions> settings, boolean createsTables, BooleanSupplier ormOnlyReads) {
-        this.ormOnlyReads = ormOnlyReads;
+    public GuardedLocks(Function<DataSource, JdbcGuardOptions> settings, boolean createsTables) {
         this.settings = settings;
         this.createsTables = createsTables;
     }
@@ -59,8 +55,12 @@ public final class GuardedLocks {
         return settings.apply(source);
     }
 
-    boolean ormOnlyReads() {
-        return ormOnlyReads.getAsBoolean();
+    /** Whether an open transaction has passed a term's fence. */
+    public boolean isPassed(Term term) {
+        Set<Lane> taken = terms.getOrDefault(term, new HashSet<>());
+        synchronized (taken) {
+            return !taken.isEmpty();
+        }
     }
 
     List<Term> ofThread() {

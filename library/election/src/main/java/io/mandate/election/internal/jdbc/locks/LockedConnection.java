@@ -46,9 +46,6 @@ public final class LockedConnection {
 
     private boolean isReadOnly;
 
-    /** False if only the pool has turned auto-commit off. */
-    private boolean isBegunByCaller;
-
     private LockedConnection(GuardedLocks locks, DataSource source, Connection real, Class<? extends Connection> type) {
         this.locks = locks;
         this.source = source;
@@ -105,8 +102,6 @@ public final class LockedConnection {
             return real;
         } else if (name.equals("setReadOnly")) {
             isReadOnly = (Boolean) arguments[0];
-        } else if (name.equals("setAutoCommit")) {
-            isBegunByCaller = true;
         }
         if (BELOW.isBound() || (transaction == null && locks.ofThread().isEmpty())) {
             return Proxies.forward(real, method, arguments);
@@ -213,8 +208,7 @@ public final class LockedConnection {
         LockedTransaction open = transaction();
         open.forgetReleased();
         terms.forEach(open::add);
-        // The reads of open-in-view stay open long after the lock, and the next holder would end them.
-        open.beforeStatement(sql, isReadOnly || (!isBegunByCaller && locks.ormOnlyReads()));
+        open.beforeStatement(sql, isReadOnly);
         boolean ends = SqlText.endsTransaction(sql, real);
         if (ends && !SqlText.begins(sql, "ROLLBACK")) {
             open.requireCommittable(isReadOnly);

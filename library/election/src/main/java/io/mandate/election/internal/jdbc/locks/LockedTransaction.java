@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The fences of the locks under which one transaction has worked. Confined to the transaction's thread.
  *
  * <p>Nobody knows at the first statement whether a transaction will write, so it passes the fences unless it is
- * declared read-only, cannot, or only serves the reads of an ORM. In these cases it passes them before its first write.
+ * declared read-only or cannot. In these cases it passes them before its first write.
  */
 final class LockedTransaction {
     private record Passed(Term term, GuardedLocks.Lane lane, LockFence fence) {}

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTransaction) {
+    /** The pools, drivers and tracers that are known to give each thread's session the same settings. */
+    private static final Pattern NEUTRAL =
+            Pattern.compile("(com\\.(alibaba|mchange|mysql|p6spy|zaxxer)|io\\.(agroal|opentelemetry)"
+                    + "|net\\.ttddyy|oracle|org\\.(apache|h2|mariadb|postgresql|springframework\\.jdbc))\\.");
+
     @FunctionalInterface
     private interface UnitWork {
         void run(RunConnection followed, Connection connection) throws Exception;
@@ -64,6 +70,15 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
     Optional<String> place() {
         AtomicReference<@Nullable String> place = new AtomicReference<>();
         try {
+            Class<?> lender = fence.database
+                    .dataSource
+                    .unwatched()
+                    .getClass()
+                    .getMethod("getConnection")
+                    .getDeclaringClass();
+            if (!NEUTRAL.matcher(lender.getName()).lookingAt()) {
+                return Optional.empty();
+            }
             RunThread.unwatched(() -> {
                 inNewTransaction.run(connection -> place.set(
                         hasRowSecurity(connection)

@@ -7,7 +7,9 @@ import io.mandate.election.guard.jdbc.LockGuard;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.jdbc.ThreadScope;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
+import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.internal.jpa.EntityRefresh;
+import io.mandate.spring.boot.internal.jpa.ViewReads;
 import java.sql.Connection;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -16,9 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.ConnectionProxy;
-import org.springframework.transaction.support.ResourceHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Puts the calls of {@code @WithLock} methods under the {@link LockGuard}. Thread-safe. */
@@ -40,17 +40,10 @@ public final class LockFences {
             EntityRefresh entities,
             Consumer<WatchedDataSource> preparation) {
         this.beans = beans;
-        this.guard = new LockGuard(settings, createsTables, LockFences::ormOnlyReads, ConnectionProxy.class);
+        this.guard = new LockGuard(settings, createsTables, ConnectionProxy.class);
         this.leftOut = leftOut;
         this.entities = entities;
         this.preparation = preparation;
-    }
-
-    private static boolean ormOnlyReads() {
-        return !TransactionSynchronizationManager.isActualTransactionActive()
-                && TransactionSynchronizationManager.getResourceMap().values().stream()
-                        .anyMatch(resource ->
-                                resource instanceof ResourceHolder && !(resource instanceof ConnectionHolder));
     }
 
     /** Makes the guard see all connections from now on. */
@@ -97,6 +90,10 @@ public final class LockFences {
         return refreshes.andThen(() -> {
             if (outlastsCall && !Unguarded.isDeclared()) {
                 BoundConnections.forEach((source, connection) -> LockGuard.keep(connection, term));
+            } else if (guard.isPassed(term)
+                    && !TransactionSynchronizationManager.isActualTransactionActive()
+                    && EarlierEntities.arePossible()) {
+                ViewReads.end();
             }
         });
     }
