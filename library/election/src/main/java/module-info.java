@@ -44,13 +44,13 @@ module io.mandate.election {
             io.mandate.testkit;
     exports io.mandate.election.internal.elections.runtime to
             io.mandate.testkit;
+    exports io.mandate.election.internal.jdbc.fence to
+            io.mandate.outbox;
     exports io.mandate.election.internal.jdbc.fence.mysql to
             io.mandate.outbox;
     exports io.mandate.election.internal.jdbc.fence.postgres to
             io.mandate.outbox;
     exports io.mandate.election.internal.jdbc.pools to
-            io.mandate.outbox;
-    exports io.mandate.election.internal.jobs.rules to
             io.mandate.outbox;
     exports io.mandate.election.internal.jdbc.sql to
             io.mandate.outbox,
@@ -58,6 +58,7 @@ module io.mandate.election {
     exports io.mandate.election.internal.run to
             io.mandate.spring.boot;
     exports io.mandate.election.internal.shared to
+            io.mandate.outbox,
             io.mandate.server,
             io.mandate.spring.boot,
             io.mandate.testkit;

@@ -11,17 +11,21 @@ import io.mandate.outbox.Outbox;
 import io.mandate.outbox.OutboxHandler;
 import io.mandate.spring.boot.GuardedJob;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Which handlers start, and what ends their calls. */
 @Tag("integration")
@@ -69,18 +73,70 @@ class HandlersTest {
     }
 
     @Test
-    void aCallThatHangsIsInterruptedAndRetried() throws Exception {
+    void callsThatHangBeyondTheirTimeLimitGiveUpTheirPlaces() throws Exception {
         try (var application = Shop.start(Server.H2.newDatabase(), "mandate.outbox.deliver=true time-limit=1s")) {
             Shop shop = application.getBean(Shop.class);
             shop.onCharge = (charge, delivery) -> {
                 if (delivery.attempt() == 1) {
-                    new CountDownLatch(1).await();
+                    new CompletableFuture<>().join();
                 }
                 shop.settle(charge, delivery);
             };
-            shop.send(new Shop.Charge(1, ""));
+            shop.send(Collections.nCopies(4, new Shop.Charge(1, "")).toArray());
 
-            eventually("it is settled", () -> shop.settled().equals(List.of(1)));
+            eventually("they are settled", () -> shop.settled().size() == 4);
+        }
+    }
+
+    @Test
+    void goodMessagesBetweenBadOnesAreDelivered() throws Exception {
+        try (var application = Shop.start(Server.H2.newDatabase(), "")) {
+            Shop shop = application.getBean(Shop.class);
+            shop.onCharge = (charge, delivery) -> {
+                if (charge.invoice() / 30 % 2 == 0) {
+                    throw new IOException("refused");
+                }
+                shop.settle(charge, delivery);
+            };
+            shop.send(IntStream.range(0, 210)
+                    .mapToObj(invoice -> new Shop.Charge(invoice, ""))
+                    .toArray());
+            shop.outbox.start();
+
+            eventually(
+                    "they are settled",
+                    Duration.ofSeconds(100),
+                    () -> shop.settled().size(),
+                    count -> count == 90);
+        }
+    }
+
+    public static class Gift {
+        private boolean isWrapped;
+
+        public boolean isWrapped() {
+            return isWrapped;
+        }
+    }
+
+    static class Gifts {
+        @OutboxHandler(name = "gift")
+        void gift(Gift gift) {}
+    }
+
+    @Test
+    void aPayloadThatWouldChangeAndATransactionOfAnotherDatabaseAreRefused() throws Exception {
+        try (var application = Shop.start(Server.H2.newDatabase(), "", Gifts.class)) {
+            Shop shop = application.getBean(Shop.class);
+            Gift wrapped = new Gift();
+            wrapped.isWrapped = true;
+            assertThatThrownBy(() -> shop.send(wrapped)).hasMessageContaining("other values");
+
+            TransactionTemplate other = new TransactionTemplate(
+                    new JdbcTransactionManager(new DriverManagerDataSource(Server.H2.newDatabase())));
+            assertThatThrownBy(() -> shop.transactions.executeWithoutResult(
+                            _ -> other.executeWithoutResult(_ -> shop.outbox.send(new Gift()))))
+                    .hasMessageContaining("open transaction");
         }
     }
 

@@ -18,6 +18,7 @@ import java.sql.DriverManager;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -237,6 +238,30 @@ class OutboxTest {
     }
 
     @Test
+    void aMessageOfAnOlderVersionIsDelivered() {
+        shop.send(ONE);
+        shop.jdbc.update("UPDATE mandate_outbox SET payload = '{}'");
+        checks.deliverDue();
+        assertThat(shop.settled()).containsExactly(0);
+    }
+
+    @Test
+    void aDuplicateWaitsForNoDeliveryAndHoldsUpNoSender() {
+        List<Message> keyed = IntStream.range(0, 50)
+                .mapToObj(key -> Message.of(ONE).withKey("k" + key))
+                .toList();
+        shop.send(keyed.toArray());
+        try (var _ = checks.pauseAt(Delivery.Step.BEFORE_COMMIT)) {
+            shop.transactions.executeWithoutResult(_ -> {
+                assertThat(keyed).noneMatch(outbox::send);
+                CompletableFuture.runAsync(
+                                () -> shop.send(Collections.nCopies(20, ONE).toArray()), Thread::startVirtualThread)
+                        .join();
+            });
+        }
+    }
+
+    @Test
     void aMessageOfANewerVersionWaits() {
         shop.send(ONE, new Shop.Receipt(1));
         shop.jdbc.update(
@@ -252,6 +277,8 @@ class OutboxTest {
                 .containsExactly("charge10", "refund10");
         assertThat(shop.jdbc.queryForList("SELECT first_call FROM mandate_outbox", Long.class))
                 .containsOnly(0L);
+        outbox.admin().discard(outbox.admin().dead().getFirst().id());
+        assertThat(outbox.admin().backlog()).hasSize(1);
     }
 
     @Test

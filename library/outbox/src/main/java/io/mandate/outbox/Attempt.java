@@ -10,6 +10,11 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,13 +22,15 @@ import org.slf4j.Logger;
 /** One call of a handler, on a thread of its own. Other threads read its outcome once it has ended. */
 final class Attempt implements Delivery {
     private static final Logger LOG = Parts.LOG;
-    private static final int COMPLETIONS_MAX = 5;
+    private static final int CONFLICT_PAUSE_MILLIS_MAX = 200;
 
     enum Result {
         /** The handler has returned, and the message is yet to be stored as done. */
         RETURNED,
         COMPLETED,
         FAILED,
+        /** The handler has exceeded its time limit, and may still run. */
+        ABANDONED,
         /** The handler has refused the message, which says nothing about its service. */
         UNDELIVERABLE,
         UNREADABLE,
@@ -45,8 +52,9 @@ final class Attempt implements Delivery {
     private final Parts parts;
     private final Consumer<Delivery.Step> steps;
     private final Thread thread;
-    private volatile @Nullable Outcome outcome;
-    private boolean isCompleted;
+    private final Consumer<Attempt> ended;
+    private final AtomicReference<@Nullable Outcome> outcome = new AtomicReference<>();
+    private volatile boolean isCompleted;
     private @Nullable RuntimeException failedCompletion;
 
     /**
@@ -65,14 +73,18 @@ final class Attempt implements Delivery {
         this.claim = claim;
         this.claimedNanos = claimedNanos;
         this.steps = steps;
+        this.ended = ended;
         this.thread = Thread.ofVirtual()
                 .name("outbox-" + lane.handler.name())
                 .inheritInheritableThreadLocals(false)
                 .unstarted(() -> {
+                    Outcome result = givenBack();
                     try {
-                        outcome = deliver(lane.handler);
+                        result = deliver(lane.handler);
                     } finally {
-                        ended.accept(this);
+                        if (!end(result)) {
+                            lane.abandoned.decrementAndGet();
+                        }
                     }
                 });
         thread.setContextClassLoader(parts.loader());
@@ -86,12 +98,30 @@ final class Attempt implements Delivery {
         thread.interrupt();
     }
 
+    /** Interrupts a handler at its time limit, and ends the attempt without waiting for it. */
+    void abandon() {
+        Throwable late = new TimeoutException("the handler has exceeded its time limit of " + lane.handler.timeLimit());
+        if (end(new Outcome(Result.ABANDONED, Retries.afterFailure(claim, lane.handler.timeLimit(), late), late))) {
+            LOG.warn("outbox-call-timed-out handler={} message={}", lane.handler.name(), claim.id());
+            lane.abandoned.incrementAndGet();
+            thread.interrupt();
+        }
+    }
+
+    private boolean end(Outcome result) {
+        boolean isFirst = outcome.compareAndSet(null, result);
+        if (isFirst) {
+            ended.accept(this);
+        }
+        return isFirst;
+    }
+
     Outcome outcome() {
-        return Objects.requireNonNullElseGet(outcome, this::givenBack);
+        return Objects.requireNonNullElseGet(outcome.get(), this::givenBack);
     }
 
     boolean isOverdue(long nowNanos) {
-        return outcome == null
+        return outcome.get() == null
                 && nowNanos - claimedNanos > lane.handler.timeLimit().toNanos();
     }
 
@@ -107,7 +137,7 @@ final class Attempt implements Delivery {
         try {
             payload = parts.payloads().read(parts.claims().payloadOf(claim).orElseThrow(), handler.type());
         } catch (Exception | LinkageError failure) {
-            return new Outcome(Result.UNREADABLE, Retries.unreadable(), failure);
+            return new Outcome(Result.UNREADABLE, Retries.unreadable(failure), failure);
         }
         // A process that has been frozen since its claim may have been replaced.
         if (System.nanoTime() - claimedNanos > parts.claims().lease().toNanos()) {
@@ -188,7 +218,7 @@ final class Attempt implements Delivery {
                 parts.transactions().inNew(List.of(this::passFence, work, this::confirm));
                 isCompleted = true;
             } catch (Exception failure) {
-                if (tries == COMPLETIONS_MAX || !SqlFailures.isConflict(failure)) {
+                if (!SqlFailures.isConflict(failure) || !pauseAfterConflict(tries)) {
                     failedCompletion = failure instanceof RuntimeException unchecked
                             ? unchecked
                             : OutboxException.of("the completion has failed", failure);
@@ -196,6 +226,13 @@ final class Attempt implements Delivery {
                 }
             }
         }
+    }
+
+    /** Returns false once the time limit or a shutdown has interrupted the handler. */
+    private boolean pauseAfterConflict(int tries) {
+        LockSupport.parkNanos(ThreadLocalRandom.current()
+                .nextLong(TimeUnit.MILLISECONDS.toNanos(Math.min(5L * tries, CONFLICT_PAUSE_MILLIS_MAX))));
+        return !thread.isInterrupted() && outcome.get() == null;
     }
 
     private void passFence(Connection transaction) throws SQLException {
@@ -217,7 +254,16 @@ final class Attempt implements Delivery {
     void storeUnlessReturned(Connection connection) throws SQLException {
         Outcomes.Next next = outcome().next();
         if (next != null) {
-            parts.outcomes().put(connection, claim, next);
+            if (outcome().result() == Result.ABANDONED) {
+                // Its completion may still have the row. If that cannot be ended, the lease runs out.
+                try {
+                    parts.leases().takeBack(connection, claim, next);
+                } catch (SQLException leftToTheLease) {
+                    return;
+                }
+            } else {
+                parts.outcomes().put(connection, claim, next);
+            }
             if (next.state() == State.DEAD) {
                 LOG.error("outbox-message-dead handler={} message={}", lane.handler.name(), claim.id());
             }

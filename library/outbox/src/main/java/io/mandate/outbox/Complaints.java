@@ -1,11 +1,12 @@
 package io.mandate.outbox;
 
-import io.mandate.election.internal.jobs.rules.FailureText;
+import io.mandate.election.internal.shared.ExceptionText;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Logs each trouble that comes back with every poll at most once a minute. Thread-safe. */
@@ -16,25 +17,19 @@ final class Complaints {
 
     void ofTable(Throwable failure) {
         if (isDue("table")) {
-            LOG.warn("outbox-table-unusable cause=\"{}\"", LogText.escaped(FailureText.of(failure)));
+            LOG.warn("outbox-table-unusable cause=\"{}\"", LogText.escaped(ExceptionText.of(failure)));
         }
     }
 
     void ofEviction(SQLException failure) {
         if (isDue("eviction")) {
-            LOG.warn("outbox-completion-not-ended cause=\"{}\"", LogText.escaped(FailureText.of(failure)));
+            LOG.warn("outbox-completion-not-ended cause=\"{}\"", LogText.escaped(ExceptionText.of(failure)));
         }
     }
 
-    /** Names only the exception's class, because a parser quotes the payload. */
-    void ofPayload(Attempt attempt, Throwable failure) {
-        String handler = attempt.lane.handler.name();
+    void ofPayload(String handler, String id, @Nullable String cause) {
         if (isDue("/" + handler)) {
-            String cause = failure instanceof NoSuchFieldException
-                    ? "it has a field that this version lacks"
-                    : failure.getClass().getName();
-            LOG.warn(
-                    "outbox-message-unreadable handler={} message={} cause=\"{}\"", handler, attempt.claim.id(), cause);
+            LOG.warn("outbox-message-unreadable handler={} message={} cause=\"{}\"", handler, id, cause);
         }
     }
 

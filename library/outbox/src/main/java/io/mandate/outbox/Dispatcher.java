@@ -45,6 +45,9 @@ final class Dispatcher {
     /** Retries take at most this part of a handler's threads, so that they cannot crowd out fresh messages. */
     private static final int PART_OF_RETRIES = 4;
 
+    /** This many calls of a lane may hang beyond their time limit. Further ones keep their places. */
+    private static final int ABANDONED_MAX = 256;
+
     private final Parts parts;
     private final Complaints complaints = new Complaints();
     private final LeaseKeeper leases;
@@ -154,13 +157,17 @@ final class Dispatcher {
         lane.running--;
         unstored.add(attempt);
         switch (outcome.result()) {
-            case RETURNED, COMPLETED -> lanesOf(lane.handler.name()).forEach(Lane::serviceWorks);
-            case FAILED -> lane.failed(nowNanos);
+            case RETURNED, COMPLETED ->
+                lanesOf(lane.handler.name()).stream()
+                        .filter(each -> each == lane || each.state != State.UNREADABLE)
+                        .forEach(Lane::serviceWorks);
+            case FAILED, ABANDONED -> lane.failed(nowNanos);
             case UNREADABLE -> {
-                complaints.ofPayload(attempt, Objects.requireNonNull(outcome.failure()));
-                lanesOf(lane.handler.name())
-                        .get(State.WAITING.indexOf(State.RETRY))
-                        .failed(nowNanos);
+                complaints.ofPayload(
+                        lane.handler.name(),
+                        attempt.claim.id(),
+                        Objects.requireNonNull(outcome.next()).cause());
+                lanesOf(lane.handler.name()).getLast().failed(nowNanos);
             }
             case UNDELIVERABLE, NOT_CALLED -> {}
         }
@@ -183,26 +190,26 @@ final class Dispatcher {
         List<Lane> all = lanes.values().stream()
                 .flatMap(its -> (its.getFirst().handler.threads() > 1 ? its.reversed() : its).stream())
                 .toList();
-        List<Attempt> live =
-                running.stream().filter(attempt -> !attempt.isOverdue(nowNanos)).toList();
+
         Optional<Lane> suspect = all.stream()
                 .filter(lane ->
                         lane.state == State.SUSPECT && lane.nanosUntilReady(nowNanos) <= 0 && placesOf(lane) > 0)
                 .findFirst();
-        if (isStopping || live.stream().anyMatch(attempt -> attempt.lane.state == State.SUSPECT)) {
+        if (isStopping || running.stream().anyMatch(attempt -> attempt.lane.state == State.SUSPECT)) {
             return List.of();
         }
-        return suspect.map(lane -> live.isEmpty() ? List.of(lane) : List.<Lane>of())
+        return suspect.map(lane -> running.isEmpty() ? List.of(lane) : List.<Lane>of())
                 .orElse(all);
     }
 
     private int placesOf(Lane lane) {
         int free = lane.handler.threads()
                 - lanesOf(lane.handler.name()).stream()
-                        .mapToInt(each -> each.running)
+                        .mapToInt(each -> each.running + Math.max(0, each.abandoned.get() - ABANDONED_MAX))
                         .sum();
         return switch (lane.state) {
-            case RETRY -> Math.min(free, Math.max(1, lane.handler.threads() / PART_OF_RETRIES) - lane.running);
+            case RETRY, UNREADABLE ->
+                Math.min(free, Math.max(1, lane.handler.threads() / PART_OF_RETRIES) - lane.running);
             case SUSPECT -> Math.min(free, 1);
             default -> free;
         };

@@ -3,24 +3,30 @@ package io.mandate.outbox;
 import io.mandate.outbox.internal.table.Claims;
 import io.mandate.outbox.internal.table.State;
 import java.util.OptionalLong;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What an instance knows of one handler's messages in one waiting state, and how many of them it may call. Pure: the
- * time is an argument. Confined to the dispatcher.
+ * What an instance knows of one handler's messages in one waiting state, and how many of them it may call. The time is
+ * an argument. Confined to the dispatcher.
  *
  * <p>After some failures in a row, the service counts as down, and the lane makes only single calls with pauses between
- * them. The failures may also be those of bad messages. So from then on the lane takes the newest and the oldest
- * message in turn, until it is empty, and a good message need not wait behind the bad ones.
+ * them. The failures may also be those of bad messages, so these calls take the newest message and a random one in
+ * turn. If one succeeds, the lane goes on from there, and bears twice as many failures until it is empty.
  */
 final class Lane {
-    private static final int FAILURES_MAX = 5;
+    private static final int FAILURES_BORNE = 5;
+    private static final int FAILURES_BORNE_MAX = 5_000;
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     final Handler<?> handler;
     final State state;
     int running;
+
+    /** The calls that still run beyond their time limit. Any thread changes it. */
+    final AtomicInteger abandoned = new AtomicInteger();
 
     /** When a message is due; empty if none is known. */
     private OptionalLong dueNanos = OptionalLong.empty();
@@ -29,7 +35,8 @@ final class Lane {
     private int failures;
     private long pauseNanos = PAUSE_NANOS_MIN;
     private long probeNanos;
-    private boolean alternates;
+    private int failuresBorne = FAILURES_BORNE;
+    private long newestMillis;
     private boolean newestFirst;
 
     Lane(Handler<?> handler, State state) {
@@ -40,6 +47,9 @@ final class Lane {
     /** Notes when the first message is due, by the database's clock. */
     void saw(long dueMillis, long nowMillis, long nowNanos) {
         fromMillis = dueMillis <= nowMillis ? dueMillis : 0;
+        if (dueMillis > nowMillis && !isDown() && failures < FAILURES_BORNE) {
+            failuresBorne = FAILURES_BORNE;
+        }
         dueNanos = dueMillis - nowMillis > TimeUnit.MINUTES.toMillis(1)
                 ? OptionalLong.empty()
                 : OptionalLong.of(nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.max(0, dueMillis - nowMillis)));
@@ -58,40 +68,49 @@ final class Lane {
     }
 
     Claims.Wanted wanted(int free) {
-        return new Claims.Wanted(handler.name(), state, isDown() ? 1 : free, fromMillis, newestFirst);
+        return isDown()
+                ? new Claims.Wanted(
+                        handler.name(),
+                        state,
+                        1,
+                        ThreadLocalRandom.current().nextLong(Math.min(fromMillis, newestMillis), newestMillis + 1),
+                        newestFirst)
+                : new Claims.Wanted(handler.name(), state, free, fromMillis, false);
     }
 
     void claimed(Claims.Claimed claimed, long nowNanos) {
         running += claimed.claims().size();
-        if (isDown() && !claimed.claims().isEmpty()) {
-            pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
-            probeNanos = nowNanos + pauseNanos;
+        if (isDown()) {
+            if (!claimed.claims().isEmpty()) {
+                pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+                probeNanos = nowNanos + pauseNanos;
+            }
+            newestMillis = newestFirst ? claimed.fromMillis() : newestMillis;
+            newestFirst = !newestFirst;
         }
+        fromMillis = claimed.mayBeMore() ? claimed.fromMillis() : 0;
         if (!claimed.mayBeMore()) {
             dueNanos = OptionalLong.empty();
-            fromMillis = 0;
-            alternates = isDown();
-        } else if (!newestFirst) {
-            fromMillis = claimed.fromMillis();
         }
-        newestFirst = alternates && !newestFirst;
     }
 
     void failed(long nowNanos) {
-        if (failures < FAILURES_MAX && ++failures == FAILURES_MAX) {
+        if (!isDown() && ++failures == failuresBorne) {
             probeNanos = nowNanos + pauseNanos;
-            alternates = true;
             newestFirst = true;
         }
     }
 
     /** Notes a success of the handler, in any lane. */
     void serviceWorks() {
+        if (isDown()) {
+            failuresBorne = Math.min(2 * failuresBorne, FAILURES_BORNE_MAX);
+        }
         failures = 0;
         pauseNanos = PAUSE_NANOS_MIN;
     }
 
     private boolean isDown() {
-        return failures == FAILURES_MAX;
+        return failures == failuresBorne;
     }
 }

@@ -61,13 +61,7 @@ final class LeaseKeeper implements AutoCloseable {
     private void tick() {
         long nowNanos = System.nanoTime();
         long pauseNanos = parts.leases().lease().toNanos() / RENEWALS_PER_LEASE;
-        for (Attempt overdue : held.keySet().stream()
-                .filter(attempt -> attempt.isOverdue(nowNanos))
-                .toList()) {
-            LOG.warn("outbox-call-timed-out handler={} message={}", overdue.lane.handler.name(), overdue.claim.id());
-            release(overdue);
-            overdue.interrupt();
-        }
+        held.keySet().stream().filter(attempt -> attempt.isOverdue(nowNanos)).forEach(Attempt::abandon);
         try {
             if (held.values().stream().anyMatch(renewed -> nowNanos - renewed >= pauseNanos)) {
                 parts.table().useBesidePool(connection -> renew(connection, nowNanos, pauseNanos / 2));
@@ -95,7 +89,7 @@ final class LeaseKeeper implements AutoCloseable {
     /** Takes back messages and deletes finished ones in the background, unless that is under way. */
     void tidy() {
         if (isTidying.compareAndSet(false, true)) {
-            Thread.startVirtualThread(() -> {
+            Thread.ofPlatform().name("outbox-tidying").daemon().start(() -> {
                 try {
                     parts.table().use(this::takeBackAndPurge);
                 } catch (SQLException | RuntimeException failure) {

@@ -30,8 +30,8 @@ public record Message(Object payload, @Nullable String key, Instant due) {
     }
 
     /**
-     * Returns this message with a key. A second message of the same handler and key is dropped, until the first has
-     * been finished for a week. Only a hash of the key is stored.
+     * Returns this message with a key. A second message of the same handler and key is dropped, for a week after the
+     * first was due, and while that one is unfinished. Only a hash of the key is stored.
      */
     public Message withKey(String key) {
         return new Message(payload, Objects.requireNonNull(key, "the key of a message"), due);

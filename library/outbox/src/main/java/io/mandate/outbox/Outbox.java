@@ -70,7 +70,7 @@ public final class Outbox implements AutoCloseable {
         }
 
         /**
-         * Sets for how long the key of a finished message drops further ones, from a minute to 10 years; by default a
+         * Sets for how long a key drops further messages after its own was due, from a minute to 10 years; by default a
          * week.
          */
         public Builder keysKept(Duration time) {
@@ -106,14 +106,15 @@ public final class Outbox implements AutoCloseable {
         public Outbox open() {
             try {
                 Table table = Table.open(source, createsTable);
-                Outcomes outcomes = new Outcomes(table, keysKept);
+                Outcomes outcomes = new Outcomes(table);
                 ClassLoader loader = Thread.currentThread().getContextClassLoader();
                 return new Outbox(
                         new Parts(
                                 table,
+                                new Sends(table, keysKept),
                                 new Claims(table, outcomes, lease),
                                 outcomes,
-                                new Leases(table, outcomes, lease),
+                                new Leases(table, outcomes, lease, keysKept),
                                 new PayloadText(payloads),
                                 transactions,
                                 loader),
@@ -191,7 +192,7 @@ public final class Outbox implements AutoCloseable {
                 throw new IllegalStateException(
                         "the connection has auto-commit on: send within the transaction that decides on the message");
             }
-            return new Sends(parts.table())
+            return parts.sends()
                     .add(
                             transaction,
                             handler,

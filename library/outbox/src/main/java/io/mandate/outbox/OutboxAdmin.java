@@ -32,7 +32,7 @@ public final class OutboxAdmin {
     public record Backlog(String handler, int waiting, Duration oldest, int dead) {}
 
     /**
-     * A message that has failed for good.
+     * A message that has failed for good, or that the last instance to try could not read.
      *
      * @param id its idempotency key
      * @param keyMayBeForgotten whether its first call was about a day ago or more, so that a service may take a retry
@@ -68,7 +68,7 @@ public final class OutboxAdmin {
         return List.copyOf(all.values());
     }
 
-    /** Returns the last 200 dead messages, the latest first. */
+    /** Returns the last 200 dead or unreadable messages, the latest first. */
     public List<DeadMessage> dead() {
         return parts.ask(connection -> reports.dead(connection, DEAD_MAX)).stream()
                 .map(each -> new DeadMessage(
@@ -110,7 +110,7 @@ public final class OutboxAdmin {
      * @throws NoSuchElementException if no dead message has this id
      */
     public void discard(String id) {
-        decide(id, (connection, _) -> reports.discard(connection, id, parts.outcomes()));
+        decide(id, (connection, _) -> reports.discard(connection, id));
         Parts.LOG.info("outbox-message-discarded message={}", id);
     }
 

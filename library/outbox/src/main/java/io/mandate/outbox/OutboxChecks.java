@@ -80,7 +80,7 @@ public final class OutboxChecks {
         return call;
     }
 
-    private Optional<Call> begin(@Nullable Delivery.Step pause) {
+    private Optional<Call> begin(Delivery.@Nullable Step pause) {
         for (Handler<?> handler : outbox.handlers()) {
             for (State state : State.WAITING) {
                 Lane lane = new Lane(handler, state);
@@ -102,7 +102,7 @@ public final class OutboxChecks {
         private final CompletableFuture<Attempt> ended = new CompletableFuture<>();
         private final Claim claim;
 
-        private Call(Lane lane, Claim claim, @Nullable Delivery.Step pause) {
+        private Call(Lane lane, Claim claim, Delivery.@Nullable Step pause) {
             this.claim = claim;
             ended.thenRun(() -> isPaused.complete(false));
             new Attempt(

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class OutboxException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    OutboxException(String message, @Nullable Throwable cause) {
+    /** Creates the exception. */
+    public OutboxException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 

@@ -3,6 +3,7 @@ package io.mandate.outbox;
 import io.mandate.outbox.internal.table.Claims;
 import io.mandate.outbox.internal.table.Leases;
 import io.mandate.outbox.internal.table.Outcomes;
+import io.mandate.outbox.internal.table.Sends;
 import io.mandate.outbox.internal.table.Table;
 import java.sql.SQLException;
 import org.slf4j.Logger;
@@ -11,6 +12,7 @@ import org.slf4j.LoggerFactory;
 /** What the classes of one outbox share. */
 record Parts(
         Table table,
+        Sends sends,
         Claims claims,
         Outcomes outcomes,
         Leases leases,

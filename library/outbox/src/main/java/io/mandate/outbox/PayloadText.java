@@ -1,33 +1,40 @@
 package io.mandate.outbox;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Writes and reads payloads so that nothing of them is lost. No message quotes a payload. */
 record PayloadText(Payloads json) {
     static final int BYTES_MAX = 256 << 10;
 
+    private static final String REMEDY = "Make it a record of ids and values, with times as Instant";
+
     String write(Object payload) {
+        String refusal = "a " + payload.getClass().getName() + " cannot be sent: ";
         String text;
+        boolean isKept;
         try {
             text = json.write(payload);
-            Objects.requireNonNull(json.read(text, payload.getClass()));
+            String again = json.write(Objects.requireNonNull(json.read(text, payload.getClass())));
+            isKept = again.equals(text) || valuesOf(again).equals(valuesOf(text));
         } catch (Exception failure) {
             throw new IllegalArgumentException(
-                    "the JSON library cannot write a " + payload.getClass().getName()
-                            + " and read it back: make it a record of ids and values",
-                    failure);
+                    refusal + "the JSON library cannot write it and read it back. " + REMEDY, failure);
         }
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > BYTES_MAX) {
+            throw new IllegalArgumentException(refusal + "it has " + bytes + " bytes of JSON," + " and the limit is "
+                    + BYTES_MAX + ". Store the content elsewhere, and send its id");
+        } else if (!isKept) {
             throw new IllegalArgumentException(
-                    "a " + payload.getClass().getName() + " has " + bytes + " bytes of JSON, and the limit is "
-                            + BYTES_MAX + ": store the content elsewhere, and send its id");
+                    refusal + "the JSON library would give its handler" + " other values. " + REMEDY);
         }
         return text;
     }
@@ -35,25 +42,34 @@ record PayloadText(Payloads json) {
     /** Throws also if the class lacks a field, as in a rollout, because libraries drop such a field in silence. */
     <T> T read(String text, Class<T> type) throws Exception {
         T payload = Objects.requireNonNull(json.read(text, type));
-        String again = json.write(payload);
-        if (!again.equals(text) && !pathsOf(again).containsAll(pathsOf(text))) {
+        String again;
+        try {
+            again = json.write(payload);
+        } catch (Exception ofAGetter) {
+            // A getter of this version needs a field that the message is too old to have.
+            return payload;
+        }
+        if (!again.equals(text)
+                && !valuesOf(again).keySet().containsAll(valuesOf(text).keySet())) {
             throw new NoSuchFieldException();
         }
         return payload;
     }
 
-    private Set<String> pathsOf(String text) throws Exception {
-        Set<String> paths = new HashSet<>();
-        addPaths(json.read(text, Object.class), "", paths);
-        return paths;
+    /** Returns the values at each path, in an order that is the same for any order of a set. */
+    private Map<String, List<String>> valuesOf(String text) throws Exception {
+        Map<String, List<String>> values = new HashMap<>();
+        addValues(json.read(text, Object.class), "", values);
+        values.values().forEach(Collections::sort);
+        return values;
     }
 
-    private static void addPaths(@Nullable Object value, String path, Set<String> paths) {
+    private static void addValues(@Nullable Object value, String path, Map<String, List<String>> values) {
         switch (value) {
             case null -> {}
-            case Map<?, ?> fields -> fields.forEach((name, field) -> addPaths(field, path + "/" + name, paths));
-            case Collection<?> items -> items.forEach(item -> addPaths(item, path + "/", paths));
-            default -> paths.add(path);
+            case Map<?, ?> fields -> fields.forEach((name, field) -> addValues(field, path + "/" + name, values));
+            case Collection<?> items -> items.forEach(item -> addValues(item, path + "/", values));
+            default -> values.computeIfAbsent(path, _ -> new ArrayList<>()).add(value.toString());
         }
     }
 }

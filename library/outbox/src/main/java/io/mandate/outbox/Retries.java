@@ -1,6 +1,6 @@
 package io.mandate.outbox;
 
-import io.mandate.election.internal.jobs.rules.FailureText;
+import io.mandate.election.internal.shared.ExceptionText;
 import io.mandate.outbox.internal.table.Claim;
 import io.mandate.outbox.internal.table.Outcomes;
 import io.mandate.outbox.internal.table.State;
@@ -35,7 +35,7 @@ final class Retries {
                 isLast ? Duration.ZERO : pause,
                 true,
                 false,
-                FailureText.of(failure));
+                ExceptionText.of(failure));
     }
 
     static boolean isLate(long ageMillis) {
@@ -58,8 +58,13 @@ final class Retries {
     }
 
     /** For a message that this instance cannot read. It waits for one that can, for however long. */
-    static Outcomes.Next unreadable() {
-        return new Outcomes.Next(State.RETRY, UNREADABLE_PAUSE, false, false, null);
+    static Outcomes.Next unreadable(Throwable failure) {
+        // A parser's message quotes the payload.
+        String why = failure instanceof NoSuchFieldException
+                ? "it has a field that this version lacks"
+                : failure.getClass().getName();
+        return new Outcomes.Next(
+                State.UNREADABLE, UNREADABLE_PAUSE, false, false, "waits for an instance that can read it: " + why);
     }
 
     static Outcomes.Next givenBack(State from) {

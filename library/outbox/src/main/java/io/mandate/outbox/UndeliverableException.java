@@ -12,6 +12,11 @@ public class UndeliverableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** Creates the exception, whose message operators see. */
+    public UndeliverableException(String message) {
+        super(message);
+    }
+
+    /** Creates the exception with its cause. */
     public UndeliverableException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

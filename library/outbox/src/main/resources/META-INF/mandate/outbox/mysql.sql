@@ -10,9 +10,7 @@ CREATE TABLE IF NOT EXISTS mandate_outbox (
   attempt INT DEFAULT 0 NOT NULL,
   failures INT DEFAULT 0 NOT NULL,
   losses INT DEFAULT 0 NOT NULL,
-  key_hash VARCHAR(64) CHARACTER SET ascii COLLATE ascii_bin,
   cause TEXT,
   payload MEDIUMTEXT,
-  INDEX mandate_outbox_due (state, handler, due),
-  UNIQUE INDEX mandate_outbox_key (key_hash)
+  INDEX mandate_outbox_due (state, handler, due)
 ) ENGINE = InnoDB DEFAULT CHARACTER SET utf8mb4;

@@ -10,9 +10,7 @@ CREATE TABLE IF NOT EXISTS mandate_outbox (
   attempt INT DEFAULT 0 NOT NULL,
   failures INT DEFAULT 0 NOT NULL,
   losses INT DEFAULT 0 NOT NULL,
-  key_hash VARCHAR(64) COLLATE "C",
   cause TEXT,
   payload TEXT
 );
 CREATE INDEX IF NOT EXISTS mandate_outbox_due ON mandate_outbox (state, handler, due);
-CREATE UNIQUE INDEX IF NOT EXISTS mandate_outbox_key ON mandate_outbox (key_hash) WHERE key_hash IS NOT NULL;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class PausesTest {
     private static Claim claim(int failures, long ageMillis) {
-        return new Claim("id", failures + 1, failures, 0, ageMillis, false, null);
+        return new Claim("id", failures + 1, failures, 0, ageMillis, null);
     }
 
     @Test

@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Mandate's adapters and integrations use the public API, and of the internals only {@code shared} and {@code run}. */
+/**
+ * Mandate's adapters and integrations use the public API, and of the internals only {@code shared} and {@code run}. The
+ * outbox is a fence in a database, and so also shares the JDBC guard's statements and evictions.
+ */
 class InternalsTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
@@ -21,14 +24,15 @@ class InternalsTest {
             Pattern.compile("exports\\s+[\\w.]+\\.internal(?!\\.(shared|run)\\b)[\\w.]*\\s*([^;]*);");
 
     @Test
-    void theLibraryExportsItsOtherInternalsToTheTestKitOnly() throws IOException {
+    void theLibraryExportsItsOtherInternalsToTheTestKitAndTheOutboxOnly() throws IOException {
         String declaration = Files.readString(ROOT.resolve("library/election/src/main/java/module-info.java"));
 
         assertThat(INTERNAL_EXPORT
                         .matcher(declaration)
                         .results()
                         .map(export -> export.group(2).replaceAll("\\s+", " ")))
-                .containsOnly("to io.mandate.testkit");
+                .containsOnly(
+                        "to io.mandate.testkit", "to io.mandate.outbox", "to io.mandate.outbox, io.mandate.testkit");
     }
 
     /** The compiler sees to this only in modules with a module declaration. */
@@ -42,7 +46,9 @@ class InternalsTest {
         List<Path> users = new ArrayList<>();
         for (String module : modules) {
             for (Path file : publishedSources(ROOT.resolve(module))) {
-                if (INTERNAL.matcher(Files.readString(file)).find()) {
+                String text = Files.readString(file);
+                if (INTERNAL.matcher(module.equals("library/outbox") ? text.replace(".internal.jdbc.", ".") : text)
+                        .find()) {
                     users.add(ROOT.relativize(file));
                 }
             }

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * @apiNote For integrations.
  */
 public final class JobView {
-    /** Truncates a schedule or failure text. The library stores 1,000 characters, but other programs may store more. */
+    /** Truncates a schedule or failure text. The library stores no more, but other programs may store more. */
     private static final int TEXT_BYTES_MAX = 1_200;
 
     private JobView() {}

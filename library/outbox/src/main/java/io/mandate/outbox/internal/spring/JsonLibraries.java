@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Finds the application's JSON library. Each has a class of its own, because the others may be absent. */
@@ -45,7 +46,10 @@ final class JsonLibraries {
 
         @Override
         public <T> T read(String json, Class<T> type) {
-            return mapper.readValue(json, type);
+            // A message from before a field was added lacks it.
+            return mapper.readerFor(type)
+                    .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                    .readValue(json);
         }
     }
 

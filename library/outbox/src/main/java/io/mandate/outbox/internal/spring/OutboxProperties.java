@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param deliver Whether this instance delivers messages. If not, it only sends them.
  * @param lease How long a dead or frozen instance keeps its messages.
- * @param keysKept How long the key of a finished message drops further messages with that key.
+ * @param keysKept How long a key drops further messages after its own was due.
  * @param drainTimeout How long a shutdown lets calls finish before it interrupts them.
  * @param createTable Whether to create the table 'mandate_outbox' if it is missing.
  */

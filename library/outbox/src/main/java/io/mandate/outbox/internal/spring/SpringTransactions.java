@@ -1,8 +1,8 @@
 package io.mandate.outbox.internal.spring;
 
 import io.mandate.election.guard.GuardedAction;
+import io.mandate.outbox.OutboxException;
 import io.mandate.outbox.OutboxTransactions;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +16,7 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -56,7 +57,11 @@ final class SpringTransactions implements OutboxTransactions, TransactionExecuti
             DataSource source, PlatformTransactionManager own, Collection<ConfigurableTransactionManager> all) {
         this.source = source;
         this.template = new TransactionTemplate(own);
-        all.stream().filter(PlatformTransactionManager.class::isInstance).forEach(manager -> manager.addListener(this));
+        all.stream()
+                .filter(manager -> manager == own
+                        || (manager instanceof ResourceTransactionManager other
+                                && other.getResourceFactory() == source))
+                .forEach(manager -> manager.addListener(this));
         if (!Boolean.TRUE.equals(template.execute(_ -> mark().isPresent()))) {
             throw new IllegalStateException(
                     "the outbox needs a transaction manager of its DataSource, such as that of JDBC or JPA, but has a "
@@ -114,7 +119,8 @@ final class SpringTransactions implements OutboxTransactions, TransactionExecuti
             } catch (RuntimeException failure) {
                 throw failure;
             } catch (Exception failure) {
-                throw new UndeclaredThrowableException(failure);
+                throw new OutboxException(
+                        "the completion has failed: " + failure.getClass().getName(), failure);
             }
             status.flush();
         }));

@@ -19,21 +19,14 @@ public record Claim(
         int failures,
         int losses,
         long ageMillis,
-        boolean hasKey,
         @Nullable String payload) {
     static final String COLUMNS =
-            "id, attempt, failures, losses, CASE WHEN first_call > 0 THEN claimed - first_call ELSE 0 END, key_hash";
+            "id, attempt, failures, losses, CASE WHEN first_call > 0 THEN claimed - first_call ELSE 0  END";
 
     /** Reads the {@link #COLUMNS}, and the payload after them. */
     static Claim of(ResultSet row) throws SQLException {
         return new Claim(
-                row.getString(1),
-                row.getInt(2),
-                row.getInt(3),
-                row.getInt(4),
-                row.getLong(5),
-                row.getString(6) != null,
-                row.getString(7));
+                row.getString(1), row.getInt(2), row.getInt(3), row.getInt(4), row.getLong(5), row.getString(6));
     }
 
     /** Names this attempt in SQL, as {@link Table#TOKEN} does, and is the id of the row that renews its lease. */

@@ -94,7 +94,12 @@ public record Claims(Table table, Outcomes outcomes, Duration lease) {
                 this.lease.toMillis());
         if (table.dialect == Dialect.POSTGRESQL) {
             List<Found<Claim>> found = Sql.of("WITH ")
-                    .plus(outcomes.asCommonTables(finished))
+                    .plus(
+                            finished.isEmpty()
+                                    ? Sql.of("")
+                                    : Sql.of("done AS (")
+                                            .plus(outcomes.deletionOf(finished))
+                                            .plus("), "))
                     .plus("next AS MATERIALIZED (SELECT * FROM (SELECT id AS taken, due AS was_due")
                     .plus(candidates)
                     // The planner sees only the fixed limit, and so plans once. Only the rows within the other are
@@ -108,7 +113,7 @@ public record Claims(Table table, Outcomes outcomes, Duration lease) {
                     .plus(
                             ", CASE WHEN octet_length(payload) <= ? THEN payload END, (SELECT min(was_due) FROM next)",
                             (long) INLINE_BYTES_MAX / wanted.count)
-                    .rows(connection, Table.TIMEOUT, row -> new Found<>(Claim.of(row), row.getLong(8)));
+                    .rows(connection, Table.TIMEOUT, row -> new Found<>(Claim.of(row), row.getLong(7)));
             return claimed(wanted, found, found.stream().map(Found::what).toList());
         }
         outcomes.finish(connection, finished);
@@ -154,8 +159,8 @@ public record Claims(Table table, Outcomes outcomes, Duration lease) {
 
     /** Makes all waiting messages due, for tests. */
     public int makeAllDue(Connection connection) throws SQLException {
-        return Sql.of("UPDATE " + table.name + " SET due = " + table.now + " WHERE state < " + State.RUNNING.code
-                        + " AND due > " + table.now)
+        return Sql.of("UPDATE " + table.name + " SET due = " + table.now + " WHERE state NOT BETWEEN "
+                        + State.RUNNING.code + " AND " + State.DONE.code + " AND due > " + table.now)
                 .write(connection, Table.TIMEOUT);
     }
 }

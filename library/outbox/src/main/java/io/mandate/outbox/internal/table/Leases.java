@@ -4,13 +4,16 @@ import io.mandate.election.internal.jdbc.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Renews the leases of long attempts, and takes back the messages of those that have run out. A renewal is a row of its
  * own, so that it never waits for the message's row, which a completion keeps locked.
  */
-public record Leases(Table table, Outcomes outcomes, Duration lease) {
+public record Leases(Table table, Outcomes outcomes, Duration lease, Duration keysKept) {
     private static final int ROWS_AT_ONCE = 500;
 
     public void renew(Connection connection, Claim claim) throws SQLException {
@@ -44,13 +47,33 @@ public record Leases(Table table, Outcomes outcomes, Duration lease) {
                 || (new Evictions(table).end(connection, claim) && outcomes.putIfUnlocked(connection, claim, next));
     }
 
-    /** Deletes some rows that are done and due, and returns whether there may be more. */
+    /**
+     * Deletes some rows that are done and due, and returns whether there may be more. A key stays while its message
+     * does.
+     */
     public boolean purge(Connection connection) throws SQLException {
         Sql isDue = Sql.of(" AND " + State.DONE.is() + " AND due <= " + table.now);
-        List<String> ids = Sql.of("SELECT id FROM " + table.name + " WHERE " + Table.NO_HANDLER)
+        Map<String, String> idsByMessage = new HashMap<>();
+        Sql.of("SELECT payload, id FROM " + table.name + " WHERE " + Table.NO_HANDLER)
                 .plus(isDue)
                 .plus(" LIMIT " + ROWS_AT_ONCE)
-                .rows(connection, Table.TIMEOUT, row -> row.getString(1));
-        return !ids.isEmpty() && table.delete(ids, isDue).write(connection, Table.TIMEOUT) == ROWS_AT_ONCE;
+                .rows(
+                        connection,
+                        Table.TIMEOUT,
+                        row -> Map.entry(
+                                Objects.requireNonNullElse(row.getString(1), "-" + row.getString(2)), row.getString(2)))
+                .forEach(each -> idsByMessage.put(each.getKey(), each.getValue()));
+        if (idsByMessage.isEmpty()) {
+            return false;
+        }
+        List<String> kept = Sql.of("SELECT id FROM " + table.name + " WHERE NOT " + State.DONE.is() + " AND ")
+                .plus(table.among("id", List.copyOf(idsByMessage.keySet())))
+                .rows(connection, Table.TIMEOUT, row -> Objects.requireNonNull(idsByMessage.get(row.getString(1))));
+        if (!kept.isEmpty()) {
+            table.update(Sql.of("due = " + table.now + " + ?", keysKept.toMillis()), kept, isDue)
+                    .write(connection, Table.TIMEOUT);
+        }
+        table.delete(List.copyOf(idsByMessage.values()), isDue).write(connection, Table.TIMEOUT);
+        return idsByMessage.size() > ROWS_AT_ONCE / 2;
     }
 }

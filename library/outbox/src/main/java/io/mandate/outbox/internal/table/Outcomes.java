@@ -6,13 +6,11 @@ import io.mandate.election.internal.jdbc.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Stores how attempts have ended. Each statement has the attempt's number in its condition, which is the fence. */
-public record Outcomes(Table table, Duration keysKept) {
+public record Outcomes(Table table) {
     /** What becomes of a message that is not done. */
     public record Next(
             State state,
@@ -25,38 +23,17 @@ public record Outcomes(Table table, Duration keysKept) {
      * Stores the attempts whose handlers have just returned. One that has lost its lease counts until another begins.
      */
     public void finish(Connection connection, List<Claim> finished) throws SQLException {
-        for (Sql statement : statements(finished)) {
-            statement.write(connection, Table.TIMEOUT);
+        if (!finished.isEmpty()) {
+            deletionOf(finished).write(connection, Table.TIMEOUT);
         }
     }
 
-    /** As {@link #finish}, as the first parts of a WITH clause. */
-    Sql asCommonTables(List<Claim> finished) {
-        Sql clause = Sql.of("");
-        int number = 0;
-        for (Sql statement : statements(finished)) {
-            clause = clause.plus("done" + number++ + " AS (").plus(statement).plus("), ");
-        }
-        return clause;
-    }
-
-    private List<Sql> statements(List<Claim> finished) {
-        List<Sql> statements = new ArrayList<>();
-        finished.stream().collect(Collectors.groupingBy(Claim::hasKey)).forEach((hasKey, claims) -> {
-            List<String> ids = claims.stream().map(Claim::id).toList();
-            Sql fence = Sql.of(" AND ")
-                    .plus(table.among(
-                            Table.TOKEN, claims.stream().map(Claim::token).toList()));
-            statements.add(hasKey ? table.update(done(true), ids, fence) : table.delete(ids, fence));
-        });
-        return statements;
-    }
-
-    Sql done(boolean hasKey) {
-        return Sql.of(
-                State.DONE.is() + ", " + Table.NO_HANDLER + ", payload = NULL, cause = NULL, due = " + table.now
-                        + " + ?",
-                hasKey ? keysKept.toMillis() : 0);
+    Sql deletionOf(List<Claim> finished) {
+        return table.delete(
+                finished.stream().map(Claim::id).toList(),
+                Sql.of(" AND ")
+                        .plus(table.among(
+                                Table.TOKEN, finished.stream().map(Claim::token).toList())));
     }
 
     private static Sql fenceOf(Claim claim) {
@@ -71,11 +48,11 @@ public record Outcomes(Table table, Duration keysKept) {
         List<String> id = List.of(claim.id());
         if (table.dialect != Dialect.POSTGRESQL) {
             String session = table.dialect == Dialect.MYSQL ? "CONNECTION_ID()" : "SESSION_ID()";
-            return table.update(done(claim.hasKey()).plus(", holder = " + session), id, fenceOf(claim))
-                            .write(transaction, Sql.UNTIMED)
-                    > 0;
+            Sql done = Sql.of(State.DONE.is() + ", " + Table.NO_HANDLER + ", payload = NULL, due = " + table.now
+                    + ", holder = " + session);
+            return table.update(done, id, fenceOf(claim)).write(transaction, Sql.UNTIMED) > 0;
         }
-        Sql fence = claim.hasKey() ? table.update(done(true), id, fenceOf(claim)) : table.delete(id, fenceOf(claim));
+        Sql fence = table.delete(id, fenceOf(claim));
         return !fence.plus(" RETURNING ")
                 .plus(Evictions.tag(transaction, claim))
                 .rows(transaction, Sql.UNTIMED, _ -> true)

@@ -15,6 +15,9 @@ public record Reports(Table table) {
 
     private static final int HANDLERS_MAX = 200;
 
+    /** The messages on which an operator can decide. */
+    private static final String IS_STUCK = "state IN (" + State.DEAD.code + ", " + State.UNREADABLE.code + ")";
+
     /** The messages of one kind, and how long ago the oldest of them was first due. */
     public record Count(String handler, State state, int count, long oldestMillis) {}
 
@@ -24,7 +27,7 @@ public record Reports(Table table) {
     /** Counts the messages that are due, have been attempted, or are dead, also those of unknown handlers. */
     public List<Count> counts(Connection connection) throws SQLException {
         List<Count> counts = new ArrayList<>();
-        for (State state : EnumSet.range(State.FRESH, State.DEAD)) {
+        for (State state : EnumSet.complementOf(EnumSet.of(State.DONE))) {
             for (String handler : handlers(connection, state)) {
                 counts.addAll(Sql.of(
                                 "SELECT COUNT(*), " + table.now + " - MIN(since) FROM (SELECT since FROM " + table.name
@@ -54,22 +57,25 @@ public record Reports(Table table) {
         return names;
     }
 
-    /** Returns the latest dead messages of each handler. */
+    /** Returns the latest dead and unreadable messages of each handler. */
     public List<Dead> dead(Connection connection, int limit) throws SQLException {
         List<Dead> dead = new ArrayList<>();
-        for (String handler : handlers(connection, State.DEAD)) {
-            dead.addAll(read(connection, Sql.of("handler = ? ORDER BY due DESC LIMIT " + limit, handler)));
+        for (State state : List.of(State.DEAD, State.UNREADABLE)) {
+            for (String handler : handlers(connection, state)) {
+                dead.addAll(read(
+                        connection, Sql.of(state.is() + " AND handler = ? ORDER BY due DESC LIMIT " + limit, handler)));
+            }
         }
         return dead;
     }
 
     public Optional<Dead> dead(Connection connection, String id) throws SQLException {
-        return read(connection, Sql.of("id = ?", id)).stream().findFirst();
+        return read(connection, Sql.of(IS_STUCK + " AND id = ?", id)).stream().findFirst();
     }
 
     private List<Dead> read(Connection connection, Sql which) throws SQLException {
         return Sql.of("SELECT id, handler, attempt, due, CASE WHEN first_call > 0 THEN " + table.now
-                        + " - first_call ELSE 0 END, cause FROM " + table.name + " WHERE " + State.DEAD.is() + " AND ")
+                        + " - first_call ELSE 0 END, cause FROM " + table.name + " WHERE ")
                 .plus(which)
                 .rows(
                         connection,
@@ -87,13 +93,10 @@ public record Reports(Table table) {
     public boolean retry(Connection connection, String id, boolean withNewDay) throws SQLException {
         Sql due = Sql.of(State.RETRY.is() + ", failures = 0, losses = 0, due = " + table.now + ", since = " + table.now
                 + (withNewDay ? ", first_call = 0" : ""));
-        return table.update(due, List.of(id), Sql.of(" AND " + State.DEAD.is())).write(connection, Table.TIMEOUT) > 0;
+        return table.update(due, List.of(id), Sql.of(" AND " + IS_STUCK)).write(connection, Table.TIMEOUT) > 0;
     }
 
-    /** The message's key stays as long as that of a finished one. */
-    public boolean discard(Connection connection, String id, Outcomes outcomes) throws SQLException {
-        return table.update(outcomes.done(true), List.of(id), Sql.of(" AND " + State.DEAD.is()))
-                        .write(connection, Table.TIMEOUT)
-                > 0;
+    public boolean discard(Connection connection, String id) throws SQLException {
+        return table.delete(List.of(id), Sql.of(" AND " + IS_STUCK)).write(connection, Table.TIMEOUT) > 0;
     }
 }

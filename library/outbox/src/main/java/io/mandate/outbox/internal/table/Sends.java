@@ -1,19 +1,18 @@
 package io.mandate.outbox.internal.table;
 
+import io.mandate.election.internal.jdbc.fence.Eviction;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Adds messages to the table, within the senders' transactions. */
-public record Sends(Table table) {
+public record Sends(Table table, Duration keysKept) {
     /**
      * Adds a message, and returns false if one with its key is there already.
      *
@@ -25,34 +24,59 @@ public record Sends(Table table) {
         if (!table.isAtAddressOf(connection)) {
             throw unpolled("another database");
         }
-        String due = "GREATEST(" + table.now + ", ?)";
-        Sql insert = Sql.of("INSERT INTO " + table.name + " (id, state, handler, due, since, payload, key_hash)")
-                .plus(
-                        " SELECT ?, " + State.FRESH.code + ", ?, " + due + ", " + due + ", ?, ",
-                        UUID.randomUUID().toString(),
-                        handler,
-                        dueMillis,
-                        dueMillis,
-                        payload)
-                .plus(key == null ? Sql.of("NULL") : Sql.of("?", hash(handler + "/" + key)))
+        String id = UUID.randomUUID().toString();
+        Sql due = Sql.of("GREATEST(" + table.now + ", ?)", dueMillis);
+        if (key != null
+                && !takeKey(
+                        connection,
+                        insert(
+                                idOf(handler + "/" + key),
+                                State.DONE,
+                                "-",
+                                due.plus(" + ?", keysKept.toMillis()),
+                                id))) {
+            return false;
+        }
+        if (insert(id, State.FRESH, handler, due, payload).write(connection, Sql.UNTIMED) == 0) {
+            throw unpolled("another schema");
+        }
+        return true;
+    }
+
+    private Sql insert(String id, State state, String handler, Sql due, String payload) {
+        return Sql.of(
+                        "INSERT INTO " + table.name + " (id, state, handler, due, since, payload) SELECT ?, "
+                                + state.code + ", ?, ",
+                        id,
+                        handler)
+                .plus(due)
+                .plus(", ")
+                .plus(due)
+                .plus(", ?", payload)
                 .plus(table.dialect == Dialect.POSTGRESQL ? "" : " FROM DUAL")
-                .plus(" WHERE " + table.schemaInReach() + " = ?", table.schema)
-                .plus(table.dialect == Dialect.POSTGRESQL && key != null ? " ON CONFLICT DO NOTHING" : "");
+                .plus(" WHERE " + table.schemaInReach() + " = ?", table.schema);
+    }
+
+    /**
+     * A key is a row of its own, whose payload is the id of its message. No delivery changes it, so a duplicate neither
+     * waits for one nor conflicts with it.
+     */
+    private boolean takeKey(Connection connection, Sql insert) throws SQLException {
+        boolean isPostgres = table.dialect == Dialect.POSTGRESQL;
         try {
-            if (insert.write(connection, Sql.UNTIMED) > 0) {
+            if (insert.plus(isPostgres ? " ON CONFLICT DO NOTHING" : "").write(connection, Sql.UNTIMED) > 0) {
                 return true;
             }
         } catch (SQLException failure) {
             // MySQL and H2 undo only the statement.
-            if (key == null || table.dialect == Dialect.POSTGRESQL || !SqlFailures.isIntegrityViolation(failure)) {
+            if (isPostgres || !SqlFailures.isIntegrityViolation(failure)) {
                 throw failure;
             }
             return false;
         }
-        if (key == null
-                || !Sql.of("SELECT " + table.schemaInReach())
-                        .rows(connection, Sql.UNTIMED, row -> table.schema.equals(row.getString(1)))
-                        .getFirst()) {
+        if (!Sql.of("SELECT " + table.schemaInReach())
+                .rows(connection, Sql.UNTIMED, row -> table.schema.equals(row.getString(1)))
+                .getFirst()) {
             throw unpolled("another schema");
         }
         return false;
@@ -64,12 +88,7 @@ public record Sends(Table table) {
                 + " with the tenant in its payload");
     }
 
-    private static String hash(String key) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException everyJvmHasIt) {
-            throw new AssertionError(everyJvmHasIt);
-        }
+    private static String idOf(String key) {
+        return "key/" + HexFormat.of().formatHex(Eviction.hash(key), 0, 20);
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 public enum State {
     /** Waits for its first call. */
     FRESH(0),
-    /** Waits for a further call, or for an instance that can read it. */
+    /** Waits for a further call. */
     RETRY(1),
     /** Has lost its lease twice, and so may be what kills its instances. It runs alone. */
     SUSPECT(2),
@@ -14,11 +14,13 @@ public enum State {
     RUNNING(3),
     /** Waits for an operator. It was due when it died. */
     DEAD(4),
-    /** Keeps the key of a finished message, or renews a lease. It is deleted when it is due. */
-    DONE(5);
+    /** Is a finished message, keeps a message's key, or renews a lease. It is deleted when it is due. */
+    DONE(5),
+    /** Waits for an instance that can read it. */
+    UNREADABLE(6);
 
     /** The states from which a message is claimed. */
-    public static final List<State> WAITING = List.of(FRESH, RETRY, SUSPECT);
+    public static final List<State> WAITING = List.of(FRESH, RETRY, SUSPECT, UNREADABLE);
 
     final int code;
 

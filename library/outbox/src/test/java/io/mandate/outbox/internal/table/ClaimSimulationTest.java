@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ClaimSimulationTest {
     private static final int MESSAGES = 20;
     private static final long LEASE_MILLIS = 1_000;
+    private static final Duration KEYS_KEPT = Duration.ofSeconds(5);
     private static final Outcomes.Next RETRY = new Outcomes.Next(State.RETRY, Duration.ZERO, true, false, null);
 
     static LongStream seeds() {
@@ -64,15 +65,15 @@ class ClaimSimulationTest {
             this.table = table;
             this.connection = connection;
             this.random = random;
-            this.outcomes = new Outcomes(table, Duration.ofSeconds(5));
+            this.outcomes = new Outcomes(table);
             this.claims = new Claims(table, outcomes, Duration.ofMillis(LEASE_MILLIS));
-            this.leases = new Leases(table, outcomes, Duration.ofMillis(LEASE_MILLIS));
+            this.leases = new Leases(table, outcomes, Duration.ofMillis(LEASE_MILLIS), KEYS_KEPT);
         }
 
         void toItsEnd() throws SQLException {
             pass(1);
             for (int number = 0; number < MESSAGES; number++) {
-                new Sends(table)
+                new Sends(table, KEYS_KEPT)
                         .add(
                                 connection,
                                 "mail",

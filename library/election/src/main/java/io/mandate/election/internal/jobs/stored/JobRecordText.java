@@ -9,6 +9,7 @@ import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
 import io.mandate.election.internal.jobs.stored.JobRecord.Stretch;
 import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
 import io.mandate.election.internal.jobs.stored.Repeat.Tally;
+import io.mandate.election.internal.shared.ExceptionText;
 import io.mandate.election.internal.shared.JobForm;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -50,36 +51,16 @@ public final class JobRecordText {
     /** The maximum length of a message or of a schedule's description. */
     public static final int TEXT_CHARS_MAX = 300;
 
-    /** The maximum length of a failure's text, with its cause and the names of pieces. */
-    public static final int FAILURE_CHARS_MAX = 1_000;
-
     private JobRecordText() {}
 
     /** As {@link #field}, but a text that is cut ends in an ellipsis. */
     public static String shortened(String text) {
-        return shortened(text, TEXT_CHARS_MAX);
-    }
-
-    /** As {@link #shortened(String)}, with another limit. */
-    public static String shortened(String text, int charsMax) {
-        return text.codePointCount(0, text.length()) <= charsMax
-                ? field(text, charsMax)
-                : field(text, charsMax - 1) + "…";
+        return ExceptionText.shortened(text, TEXT_CHARS_MAX);
     }
 
     /** Truncates a text to fit a field, and replaces control characters and lone surrogates with spaces. */
     public static String field(String text) {
-        return field(text, TEXT_CHARS_MAX);
-    }
-
-    private static String field(String text, int charsMax) {
-        StringBuilder field = new StringBuilder();
-        text.codePoints()
-                .limit(charsMax)
-                .map(each ->
-                        Character.isISOControl(each) || Character.getType(each) == Character.SURROGATE ? ' ' : each)
-                .forEach(field::appendCodePoint);
-        return field.toString();
+        return ExceptionText.field(text, TEXT_CHARS_MAX);
     }
 
     public static String write(JobRecord job) {

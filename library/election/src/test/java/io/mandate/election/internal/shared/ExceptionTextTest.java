@@ -1,4 +1,4 @@
-package io.mandate.election.internal.jobs.rules;
+package io.mandate.election.internal.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FailureTextTest {
+class ExceptionTextTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             GET https://api.example/v1/x failed: status=402 | GET https://api.example/… failed: status=402
@@ -21,12 +21,12 @@ class FailureTextTest {
             jdbc:oracle:thin:scott/S@db:1521:x              | jdbc:oracle:…
             """)
     void aUrlKeepsOnlyItsHost(String message, String stored) {
-        assertThat(FailureText.of(new Exception(message))).isEqualTo("java.lang.Exception: " + stored);
+        assertThat(ExceptionText.of(new Exception(message))).isEqualTo("java.lang.Exception: " + stored);
     }
 
     @Test
     void aMalformedUrlIsCutAsAWhole() {
-        assertThat(FailureText.of(catchThrowable(() -> URI.create("https://a.example/?q=a b c&key=SECRET"))))
+        assertThat(ExceptionText.of(catchThrowable(() -> URI.create("https://a.example/?q=a b c&key=SECRET"))))
                 .contains("a.example")
                 .doesNotContain("SECRET");
     }
