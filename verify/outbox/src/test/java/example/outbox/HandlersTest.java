@@ -11,13 +11,11 @@ import io.mandate.outbox.Outbox;
 import io.mandate.outbox.OutboxHandler;
 import io.mandate.spring.boot.GuardedJob;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -85,29 +83,6 @@ class HandlersTest {
             shop.send(Collections.nCopies(4, new Shop.Charge(1, "")).toArray());
 
             eventually("they are settled", () -> shop.settled().size() == 4);
-        }
-    }
-
-    @Test
-    void goodMessagesBetweenBadOnesAreDelivered() throws Exception {
-        try (var application = Shop.start(Server.H2.newDatabase(), "")) {
-            Shop shop = application.getBean(Shop.class);
-            shop.onCharge = (charge, delivery) -> {
-                if (charge.invoice() / 30 % 2 == 0) {
-                    throw new IOException("refused");
-                }
-                shop.settle(charge, delivery);
-            };
-            shop.send(IntStream.range(0, 210)
-                    .mapToObj(invoice -> new Shop.Charge(invoice, ""))
-                    .toArray());
-            shop.outbox.start();
-
-            eventually(
-                    "they are settled",
-                    Duration.ofSeconds(100),
-                    () -> shop.settled().size(),
-                    count -> count == 90);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -78,7 +79,9 @@ final class Dispatcher {
         this.leases = new LeaseKeeper(parts, complaints);
         handlers.forEach(handler -> lanes.put(
                 handler.name(),
-                State.WAITING.stream().map(state -> new Lane(handler, state)).toList()));
+                State.WAITING.stream()
+                        .map(state -> new Lane(handler, state, new SplittableRandom()))
+                        .toList()));
         thread.start();
     }
 

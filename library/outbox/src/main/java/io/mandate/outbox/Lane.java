@@ -3,22 +3,23 @@ package io.mandate.outbox;
 import io.mandate.outbox.internal.table.Claims;
 import io.mandate.outbox.internal.table.State;
 import java.util.OptionalLong;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
 
 /**
- * What an instance knows of one handler's messages in one waiting state, and how many of them it may call. The time is
- * an argument. Confined to the dispatcher.
+ * What an instance knows of one handler's messages in one waiting state, and how many of them it may call. Pure: the
+ * time and the random numbers are given. Confined to the dispatcher.
  *
  * <p>After some failures in a row, the service counts as down, and the lane makes only single calls with pauses between
  * them. The failures may also be those of bad messages, so these calls take the newest message and a random one in
- * turn. If one succeeds, the lane goes on from there, and bears twice as many failures until it is empty.
+ * turn. If one succeeds, the lane goes on from there, and bears four times as many failures until it is empty.
  */
 final class Lane {
     private static final int FAILURES_BORNE = 5;
+    private static final int MISSES_MAX = 4;
     private static final int FAILURES_BORNE_MAX = 5_000;
-    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     final Handler<?> handler;
@@ -31,15 +32,18 @@ final class Lane {
     /** When a message is due; empty if none is known. */
     private OptionalLong dueNanos = OptionalLong.empty();
 
+    private final RandomGenerator random;
     private long fromMillis;
     private int failures;
     private long pauseNanos = PAUSE_NANOS_MIN;
     private long probeNanos;
     private int failuresBorne = FAILURES_BORNE;
+    private int misses;
     private long newestMillis;
     private boolean newestFirst;
 
-    Lane(Handler<?> handler, State state) {
+    Lane(Handler<?> handler, State state, RandomGenerator random) {
+        this.random = random;
         this.handler = handler;
         this.state = state;
     }
@@ -68,25 +72,30 @@ final class Lane {
     }
 
     Claims.Wanted wanted(int free) {
-        return isDown()
-                ? new Claims.Wanted(
-                        handler.name(),
-                        state,
-                        1,
-                        ThreadLocalRandom.current().nextLong(Math.min(fromMillis, newestMillis), newestMillis + 1),
-                        newestFirst)
-                : new Claims.Wanted(handler.name(), state, free, fromMillis, false);
+        if (!isDown() || newestFirst) {
+            return new Claims.Wanted(handler.name(), state, isDown() ? 1 : free, fromMillis, 0, isDown());
+        }
+
+        long from = random.nextLong(Math.min(fromMillis, newestMillis), newestMillis + 1);
+        return new Claims.Wanted(
+                handler.name(),
+                state,
+                1,
+                from,
+                from == fromMillis ? random.nextInt(1 << random.nextInt(5, 11)) : 0,
+                false);
     }
 
     void claimed(Claims.Claimed claimed, long nowNanos) {
         running += claimed.claims().size();
         if (isDown()) {
             if (!claimed.claims().isEmpty()) {
-                pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+                pauseNanos = Math.min(pauseNanos + pauseNanos / 4, PAUSE_NANOS_MAX);
                 probeNanos = nowNanos + pauseNanos;
             }
             newestMillis = newestFirst ? claimed.fromMillis() : newestMillis;
-            newestFirst = !newestFirst;
+            // A random position may be beyond the end, and is then drawn again.
+            newestFirst = !newestFirst && (!claimed.claims().isEmpty() || ++misses % MISSES_MAX == 0);
         }
         fromMillis = claimed.mayBeMore() ? claimed.fromMillis() : 0;
         if (!claimed.mayBeMore()) {
@@ -104,7 +113,7 @@ final class Lane {
     /** Notes a success of the handler, in any lane. */
     void serviceWorks() {
         if (isDown()) {
-            failuresBorne = Math.min(2 * failuresBorne, FAILURES_BORNE_MAX);
+            failuresBorne = Math.min(4 * failuresBorne, FAILURES_BORNE_MAX);
         }
         failures = 0;
         pauseNanos = PAUSE_NANOS_MIN;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +84,7 @@ public final class OutboxChecks {
     private Optional<Call> begin(Delivery.@Nullable Step pause) {
         for (Handler<?> handler : outbox.handlers()) {
             for (State state : State.WAITING) {
-                Lane lane = new Lane(handler, state);
+                Lane lane = new Lane(handler, state, new SplittableRandom());
                 List<Claim> claims = parts.ask(
                                 connection -> parts.claims().claim(connection, lane.wanted(1), List.of()))
                         .claims();

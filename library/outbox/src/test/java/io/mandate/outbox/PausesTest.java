@@ -11,8 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PausesTest {
     private static Claim claim(int failures, long ageMillis) {
@@ -21,7 +25,7 @@ class PausesTest {
 
     @Test
     void aServiceThatIsDownGetsSixCallsAMinuteAndAllOnceItIsBack() {
-        Lane lane = new Lane(Handler.of("mail", String.class, (_, _) -> {}), State.FRESH);
+        Lane lane = new Lane(Handler.of("mail", String.class, (_, _) -> {}), State.FRESH, new Random(1));
         lane.mayHaveMore(0);
         int calls = 0;
         long now = 0;
@@ -32,10 +36,34 @@ class PausesTest {
                 lane.failed(now);
             }
         }
-        assertThat(calls).isBetween(360, 380);
+        assertThat(calls).isBetween(360, 390);
 
         lane.serviceWorks();
         assertThat(lane.wanted(4).count()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void goodMessagesBetweenBadOnesWithTheSameDueTimeAreFound(long seed) {
+        List<Boolean> areGood = new ArrayList<>(
+                IntStream.range(0, 210).mapToObj(number -> number / 30 % 2 == 1).toList());
+        Lane lane = new Lane(Handler.of("mail", String.class, (_, _) -> {}), State.FRESH, new Random(seed));
+        long now = 0;
+        for (; areGood.contains(true); now += Math.max(0, lane.nanosUntilReady(now))) {
+            Claims.Wanted wanted = lane.wanted(1);
+            int position = wanted.newestFirst() ? areGood.size() - 1 : wanted.skipped();
+            boolean exists = position < areGood.size();
+            lane.claimed(new Claims.Claimed(exists ? List.of(claim(0, 0)) : List.of(), 0, exists), now);
+            if (!exists) {
+                now += TimeUnit.SECONDS.toNanos(1);
+            } else if (areGood.remove(position)) {
+                lane.serviceWorks();
+            } else {
+                lane.failed(now);
+            }
+            lane.saw(0, 0, now);
+        }
+        assertThat(Duration.ofNanos(now)).isLessThan(Duration.ofMinutes(1));
     }
 
     @Test

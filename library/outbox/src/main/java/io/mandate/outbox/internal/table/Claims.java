@@ -24,8 +24,9 @@ public record Claims(Table table, Outcomes outcomes, Duration lease) {
      * What to claim.
      *
      * @param fromMillis no earlier message is due, which spares the index's entries of finished ones
+     * @param skipped how many messages to pass over, which may all be due at the same time
      */
-    public record Wanted(String handler, State state, int count, long fromMillis, boolean newestFirst) {}
+    public record Wanted(String handler, State state, int count, long fromMillis, int skipped, boolean newestFirst) {}
 
     /** The claimed messages, and when the oldest of them was due. */
     public record Claimed(List<Claim> claims, long fromMillis, boolean mayBeMore) {}
@@ -80,6 +81,7 @@ public record Claims(Table table, Outcomes outcomes, Duration lease) {
 
     /** Stores finished attempts as done, and then claims messages. PostgreSQL does both in one statement. */
     public Claimed claim(Connection connection, Wanted wanted, List<Claim> finished) throws SQLException {
+        String offset = wanted.skipped == 0 ? "" : " OFFSET " + wanted.skipped;
         Sql isDue = Sql.of(" AND " + wanted.state.is() + " AND due <= " + table.now);
         Sql candidates = Sql.of(
                         " FROM " + table.name + " WHERE handler = ? AND due >= "
@@ -105,7 +107,8 @@ public record Claims(Table table, Outcomes outcomes, Duration lease) {
                     // The planner sees only the fixed limit, and so plans once. Only the rows within the other are
                     // locked.
                     .plus(
-                            " LIMIT " + COUNT_MAX + " FOR UPDATE SKIP LOCKED) first_ones LIMIT (SELECT ?::bigint))",
+                            " LIMIT " + COUNT_MAX + offset
+                                    + " FOR UPDATE SKIP LOCKED) first_ones LIMIT (SELECT ?::bigint))",
                             (long) wanted.count)
                     .plus(" UPDATE " + table.name + " SET ")
                     .plus(lease)
@@ -120,7 +123,7 @@ public record Claims(Table table, Outcomes outcomes, Duration lease) {
         // A locking read of the index would lock its gaps, and so hold up senders and other instances.
         List<Found<String>> found = Sql.of("SELECT id, due")
                 .plus(candidates)
-                .plus(" LIMIT " + wanted.count)
+                .plus(" LIMIT " + wanted.count + offset)
                 .rows(connection, Table.TIMEOUT, row -> new Found<>(row.getString(1), row.getLong(2)));
         List<String> ids = found.stream().map(Found::what).toList();
         long holder = ThreadLocalRandom.current().nextLong();

@@ -112,6 +112,7 @@ class ClaimSimulationTest {
                     random.nextBoolean() ? State.FRESH : State.RETRY,
                     1 + random.nextInt(3),
                     0,
+                    random.nextInt(2),
                     random.nextBoolean());
             for (Claim claim : claims.claim(connection, wanted, List.of()).claims()) {
                 assertThat(finished).doesNotContain(claim.id());

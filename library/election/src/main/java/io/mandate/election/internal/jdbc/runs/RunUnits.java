@@ -70,13 +70,13 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
     Optional<String> place() {
         AtomicReference<@Nullable String> place = new AtomicReference<>();
         try {
-            Class<?> lender = fence.database
+            Class<?> owner = fence.database
                     .dataSource
                     .unwatched()
                     .getClass()
                     .getMethod("getConnection")
                     .getDeclaringClass();
-            if (!NEUTRAL.matcher(lender.getName()).lookingAt()) {
+            if (!NEUTRAL.matcher(owner.getName()).lookingAt()) {
                 return Optional.empty();
             }
             RunThread.unwatched(() -> {
