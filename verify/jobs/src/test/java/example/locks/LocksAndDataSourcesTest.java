@@ -7,8 +7,6 @@ import com.zaxxer.hikari.HikariDataSource;
 import example.jobs.Database;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -26,8 +24,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
-import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Where the fence of a lock goes, and what it leaves. */
 @Tag("integration")
@@ -111,23 +107,6 @@ class LocksAndDataSourcesTest {
                 branch.add(1, 5);
             });
             assertThat(fences("other")).containsExactly("with-lock/account/1");
-        }
-    }
-
-    @Test
-    void theReadsOfOpenInViewHoldNoFence() {
-        try (var app = start("spring.datasource.hikari.auto-commit=false")) {
-            EntityManagerFactory factory = app.getBean(EntityManagerFactory.class);
-            try (EntityManager ofRequest = factory.createEntityManager()) {
-                TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(ofRequest));
-                app.getBean(Branch.Locks.class)
-                        .alone(1, () -> ofRequest.createNativeQuery("SELECT 1").getSingleResult());
-
-                assertThat(admin.queryForList("SELECT pid FROM pg_locks WHERE relation = 'mandate_fence'::regclass"))
-                        .isEmpty();
-            } finally {
-                TransactionSynchronizationManager.unbindResource(factory);
-            }
         }
     }
 

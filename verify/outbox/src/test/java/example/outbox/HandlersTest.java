@@ -71,18 +71,25 @@ class HandlersTest {
     }
 
     @Test
-    void callsThatHangBeyondTheirTimeLimitGiveUpTheirPlaces() throws Exception {
-        try (var application = Shop.start(Server.H2.newDatabase(), "mandate.outbox.deliver=true time-limit=1s")) {
+    void aCallThatHangsIsRetriedIfItHeedsItsInterruptionAndOtherwiseTakesOneThread() throws Exception {
+        try (var application = Shop.start(
+                Server.H2.newDatabase(), "mandate.outbox.deliver=true mandate.outbox.lease=3s time-limit=1s")) {
             Shop shop = application.getBean(Shop.class);
+            CompletableFuture<Boolean> answer = new CompletableFuture<>();
             shop.onCharge = (charge, delivery) -> {
-                if (delivery.attempt() == 1) {
-                    new CompletableFuture<>().join();
+                if (charge.invoice() == 0) {
+                    answer.join();
+                } else if (delivery.attempt() == 1) {
+                    answer.get();
                 }
                 shop.settle(charge, delivery);
             };
-            shop.send(Collections.nCopies(4, new Shop.Charge(1, "")).toArray());
+            shop.send(new Shop.Charge(0, ""), new Shop.Charge(1, ""));
 
-            eventually("they are settled", () -> shop.settled().size() == 4);
+            eventually("one is settled", () -> shop.settled().equals(List.of(1)));
+            eventually("one is dead", () -> shop.outbox.admin().dead().size() == 1);
+            assertThat(shop.outbox.admin().dead().getFirst().attempts()).isEqualTo(1);
+            answer.complete(true);
         }
     }
 
@@ -105,7 +112,7 @@ class HandlersTest {
             Shop shop = application.getBean(Shop.class);
             Gift wrapped = new Gift();
             wrapped.isWrapped = true;
-            assertThatThrownBy(() -> shop.send(wrapped)).hasMessageContaining("other values");
+            assertThatThrownBy(() -> shop.send(wrapped)).hasMessageContaining("does not equal");
 
             TransactionTemplate other = new TransactionTemplate(
                     new JdbcTransactionManager(new DriverManagerDataSource(Server.H2.newDatabase())));

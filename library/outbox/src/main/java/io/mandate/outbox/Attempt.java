@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -29,7 +28,7 @@ final class Attempt implements Delivery {
         RETURNED,
         COMPLETED,
         FAILED,
-        /** The handler has exceeded its time limit, and may still run. */
+        /** The handler has not returned after its time limit, and still runs. */
         ABANDONED,
         /** The handler has refused the message, which says nothing about its service. */
         UNDELIVERABLE,
@@ -55,6 +54,7 @@ final class Attempt implements Delivery {
     private final Consumer<Attempt> ended;
     private final AtomicReference<@Nullable Outcome> outcome = new AtomicReference<>();
     private volatile boolean isCompleted;
+    private volatile boolean isOverdue;
     private @Nullable RuntimeException failedCompletion;
 
     /**
@@ -98,13 +98,24 @@ final class Attempt implements Delivery {
         thread.interrupt();
     }
 
-    /** Interrupts a handler at its time limit, and ends the attempt without waiting for it. */
-    void abandon() {
-        Throwable late = new TimeoutException("the handler has exceeded its time limit of " + lane.handler.timeLimit());
-        if (end(new Outcome(Result.ABANDONED, Retries.afterFailure(claim, lane.handler.timeLimit(), late), late))) {
+    /**
+     * Interrupts a handler at its time limit. If it does not return then, its message is dead, because each retry would
+     * take another thread. The handler keeps its place until it returns.
+     */
+    void enforceTimeLimit(long nowNanos) {
+        long overdueNanos = nowNanos - claimedNanos - lane.handler.timeLimit().toNanos();
+        if (outcome.get() != null || overdueNanos < 0) {
+            return;
+        }
+        if (!isOverdue) {
+            isOverdue = true;
             LOG.warn("outbox-call-timed-out handler={} message={}", lane.handler.name(), claim.id());
-            lane.abandoned.incrementAndGet();
             thread.interrupt();
+        } else if (overdueNanos > parts.claims().lease().toNanos()) {
+            lane.abandoned.incrementAndGet();
+            if (!end(new Outcome(Result.ABANDONED, Retries.hung(), null))) {
+                lane.abandoned.decrementAndGet();
+            }
         }
     }
 
@@ -118,11 +129,6 @@ final class Attempt implements Delivery {
 
     Outcome outcome() {
         return Objects.requireNonNullElseGet(outcome.get(), this::givenBack);
-    }
-
-    boolean isOverdue(long nowNanos) {
-        return outcome.get() == null
-                && nowNanos - claimedNanos > lane.handler.timeLimit().toNanos();
     }
 
     private Outcome givenBack() {
@@ -232,7 +238,7 @@ final class Attempt implements Delivery {
     private boolean pauseAfterConflict(int tries) {
         LockSupport.parkNanos(ThreadLocalRandom.current()
                 .nextLong(TimeUnit.MILLISECONDS.toNanos(Math.min(5L * tries, CONFLICT_PAUSE_MILLIS_MAX))));
-        return !thread.isInterrupted() && outcome.get() == null;
+        return !thread.isInterrupted() && !isOverdue;
     }
 
     private void passFence(Connection transaction) throws SQLException {

@@ -46,9 +46,6 @@ final class Dispatcher {
     /** Retries take at most this part of a handler's threads, so that they cannot crowd out fresh messages. */
     private static final int PART_OF_RETRIES = 4;
 
-    /** This many calls of a lane may hang beyond their time limit. Further ones keep their places. */
-    private static final int ABANDONED_MAX = 256;
-
     private final Parts parts;
     private final Complaints complaints = new Complaints();
     private final LeaseKeeper leases;
@@ -208,7 +205,7 @@ final class Dispatcher {
     private int placesOf(Lane lane) {
         int free = lane.handler.threads()
                 - lanesOf(lane.handler.name()).stream()
-                        .mapToInt(each -> each.running + Math.max(0, each.abandoned.get() - ABANDONED_MAX))
+                        .mapToInt(each -> each.running + each.abandoned.get())
                         .sum();
         return switch (lane.state) {
             case RETRY, UNREADABLE ->

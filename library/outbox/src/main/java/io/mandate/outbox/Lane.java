@@ -26,7 +26,7 @@ final class Lane {
     final State state;
     int running;
 
-    /** The calls that still run beyond their time limit. Any thread changes it. */
+    /** The calls that still run although their messages are dead. Any thread changes it. */
     final AtomicInteger abandoned = new AtomicInteger();
 
     /** When a message is due; empty if none is known. */

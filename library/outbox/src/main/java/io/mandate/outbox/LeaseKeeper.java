@@ -61,7 +61,7 @@ final class LeaseKeeper implements AutoCloseable {
     private void tick() {
         long nowNanos = System.nanoTime();
         long pauseNanos = parts.leases().lease().toNanos() / RENEWALS_PER_LEASE;
-        held.keySet().stream().filter(attempt -> attempt.isOverdue(nowNanos)).forEach(Attempt::abandon);
+        held.keySet().forEach(attempt -> attempt.enforceTimeLimit(nowNanos));
         try {
             if (held.values().stream().anyMatch(renewed -> nowNanos - renewed >= pauseNanos)) {
                 parts.table().useBesidePool(connection -> renew(connection, nowNanos, pauseNanos / 2));

@@ -1,20 +1,19 @@
 package io.mandate.outbox;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Writes and reads payloads so that nothing of them is lost. No message quotes a payload. */
 record PayloadText(Payloads json) {
     static final int BYTES_MAX = 256 << 10;
 
-    private static final String REMEDY = "Make it a record of ids and values, with times as Instant";
+    private static final String REMEDY =
+            "Make it a record of ids and values, with lists for arrays and Instant for times";
 
     String write(Object payload) {
         String refusal = "a " + payload.getClass().getName() + " cannot be sent: ";
@@ -22,8 +21,7 @@ record PayloadText(Payloads json) {
         boolean isKept;
         try {
             text = json.write(payload);
-            String again = json.write(Objects.requireNonNull(json.read(text, payload.getClass())));
-            isKept = again.equals(text) || valuesOf(again).equals(valuesOf(text));
+            isKept = payload.equals(json.read(text, payload.getClass()));
         } catch (Exception failure) {
             throw new IllegalArgumentException(
                     refusal + "the JSON library cannot write it and read it back. " + REMEDY, failure);
@@ -34,7 +32,7 @@ record PayloadText(Payloads json) {
                     + BYTES_MAX + ". Store the content elsewhere, and send its id");
         } else if (!isKept) {
             throw new IllegalArgumentException(
-                    refusal + "the JSON library would give its handler" + " other values. " + REMEDY);
+                    refusal + "it does not equal what the JSON library reads back. " + REMEDY);
         }
         return text;
     }
@@ -49,27 +47,24 @@ record PayloadText(Payloads json) {
             // A getter of this version needs a field that the message is too old to have.
             return payload;
         }
-        if (!again.equals(text)
-                && !valuesOf(again).keySet().containsAll(valuesOf(text).keySet())) {
+        if (!again.equals(text) && !pathsOf(again).containsAll(pathsOf(text))) {
             throw new NoSuchFieldException();
         }
         return payload;
     }
 
-    /** Returns the values at each path, in an order that is the same for any order of a set. */
-    private Map<String, List<String>> valuesOf(String text) throws Exception {
-        Map<String, List<String>> values = new HashMap<>();
-        addValues(json.read(text, Object.class), "", values);
-        values.values().forEach(Collections::sort);
-        return values;
+    private Set<String> pathsOf(String text) throws Exception {
+        Set<String> paths = new HashSet<>();
+        addPaths(json.read(text, Object.class), "", paths);
+        return paths;
     }
 
-    private static void addValues(@Nullable Object value, String path, Map<String, List<String>> values) {
+    private static void addPaths(@Nullable Object value, String path, Set<String> paths) {
         switch (value) {
             case null -> {}
-            case Map<?, ?> fields -> fields.forEach((name, field) -> addValues(field, path + "/" + name, values));
-            case Collection<?> items -> items.forEach(item -> addValues(item, path + "/", values));
-            default -> values.computeIfAbsent(path, _ -> new ArrayList<>()).add(value.toString());
+            case Map<?, ?> fields -> fields.forEach((name, field) -> addPaths(field, path + "/" + name, paths));
+            case Collection<?> items -> items.forEach(item -> addPaths(item, path + "/", paths));
+            default -> paths.add(path);
         }
     }
 }

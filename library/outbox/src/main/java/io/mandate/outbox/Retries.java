@@ -47,6 +47,15 @@ final class Retries {
         return new Outcomes.Next(State.DEAD, Duration.ZERO, false, false, null);
     }
 
+    static Outcomes.Next hung() {
+        return new Outcomes.Next(
+                State.DEAD,
+                Duration.ZERO,
+                true,
+                false,
+                "its handler has not returned, although it was interrupted at its time limit: give the call a timeout");
+    }
+
     static Outcomes.Next afterLostLease(Claim claim) {
         int losses = claim.losses() + 1;
         return new Outcomes.Next(

@@ -70,11 +70,13 @@ class PausesTest {
     void pausesGrowAndTheLastCallBeginsWithinTheWindow() {
         List<Long> pauses = new ArrayList<>();
         long age = 0;
-        for (Outcomes.Next next;
-                (next = Retries.afterFailure(claim(pauses.size(), age), Duration.ZERO, new IOException())).state()
-                        == State.RETRY;
-                age += next.pause().toMillis()) {
+        while (true) {
+            Outcomes.Next next = Retries.afterFailure(claim(pauses.size(), age), Duration.ZERO, new IOException());
+            if (next.state() == State.DEAD) {
+                break;
+            }
             pauses.add(next.pause().toMillis());
+            age += next.pause().toMillis();
         }
 
         assertThat(pauses.subList(0, 11)).isSorted();

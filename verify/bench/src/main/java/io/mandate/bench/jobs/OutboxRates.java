@@ -37,6 +37,8 @@ public final class OutboxRates {
     private static final int BACKLOG = 20_000;
     private static final int ROUNDS = 3;
 
+    private static final ThreadLocal<Connection> TRANSACTION = new ThreadLocal<>();
+
     private record Mail(int to) {}
 
     private final HikariDataSource pool = new HikariDataSource();
@@ -126,10 +128,9 @@ public final class OutboxRates {
 
     private double dbScheduler(boolean writes) throws Exception {
         CountDownLatch left = new CountDownLatch(BACKLOG);
-        ThreadLocal<Connection> open = new ThreadLocal<>();
         Task<Void> task = Tasks.custom("mail", Void.class).execute((instance, _) -> (_, operations) -> {
             if (writes) {
-                removeAndRecord(open, operations::remove, Integer.parseInt(instance.getId()));
+                removeAndRecord(operations::remove, Integer.parseInt(instance.getId()));
             } else {
                 operations.remove();
             }
@@ -143,9 +144,9 @@ public final class OutboxRates {
         DataSource joining = new DelegatingDataSource(pool) {
             @Override
             public Connection getConnection() throws SQLException {
-                return open.get() == null
+                return TRANSACTION.get() == null
                         ? super.getConnection()
-                        : new SingleConnectionDataSource(open.get(), true).getConnection();
+                        : new SingleConnectionDataSource(TRANSACTION.get(), true).getConnection();
             }
         };
         Scheduler scheduler = Scheduler.create(joining, task)
@@ -156,17 +157,17 @@ public final class OutboxRates {
         return rate(left, scheduler::start, scheduler::stop);
     }
 
-    private void removeAndRecord(ThreadLocal<Connection> open, Runnable remove, int to) {
+    private void removeAndRecord(Runnable remove, int to) {
         try (Connection transaction = pool.getConnection()) {
             transaction.setAutoCommit(false);
-            open.set(transaction);
+            TRANSACTION.set(transaction);
             record(transaction, to);
             remove.run();
             transaction.commit();
         } catch (SQLException failure) {
             throw new IllegalStateException(failure);
         } finally {
-            open.remove();
+            TRANSACTION.remove();
         }
     }
 

@@ -42,13 +42,6 @@ public final class LockGuard {
     }
 
     /**
-     * Returns whether an open transaction has passed the fence of a covered lock. The lock's next holder would end it.
-     */
-    public boolean isPassed(Term lock) {
-        return locks.isPassed(lock);
-    }
-
-    /**
      * Opens a connection whose transactions this guard sees.
      *
      * @param source gives a second connection to the same database

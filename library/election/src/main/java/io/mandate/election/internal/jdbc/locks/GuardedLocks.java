@@ -55,14 +55,6 @@ public final class GuardedLocks {
         return settings.apply(source);
     }
 
-    /** Whether an open transaction has passed a term's fence. */
-    public boolean isPassed(Term term) {
-        Set<Lane> taken = terms.getOrDefault(term, new HashSet<>());
-        synchronized (taken) {
-            return !taken.isEmpty();
-        }
-    }
-
     List<Term> ofThread() {
         RunContext context = RunContext.current();
         return context.terms().nested().isEmpty() || context.isUnguarded()

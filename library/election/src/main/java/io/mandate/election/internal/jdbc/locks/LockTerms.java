@@ -49,7 +49,7 @@ final class LockTerms {
     }
 
     static SQLException outlasted(Term term) {
-        return new SQLException("this transaction has written under the lock " + term.election()
+        return new SQLException("this transaction has passed the fence of the lock " + term.election()
                 + " and has stayed open after it, so the next holder may have ended it: commit"
                 + " within the locked method, or let Spring manage the transaction");
     }

@@ -7,9 +7,7 @@ import io.mandate.election.guard.jdbc.LockGuard;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.jdbc.ThreadScope;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
-import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.internal.jpa.EntityRefresh;
-import io.mandate.spring.boot.internal.jpa.ViewReads;
 import java.sql.Connection;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -19,7 +17,6 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.jdbc.datasource.ConnectionProxy;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Puts the calls of {@code @WithLock} methods under the {@link LockGuard}. Thread-safe. */
 public final class LockFences {
@@ -90,10 +87,6 @@ public final class LockFences {
         return refreshes.andThen(() -> {
             if (outlastsCall && !Unguarded.isDeclared()) {
                 BoundConnections.forEach((source, connection) -> LockGuard.keep(connection, term));
-            } else if (guard.isPassed(term)
-                    && !TransactionSynchronizationManager.isActualTransactionActive()
-                    && EarlierEntities.arePossible()) {
-                ViewReads.end();
             }
         });
     }
