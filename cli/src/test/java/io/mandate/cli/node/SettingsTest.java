@@ -49,7 +49,8 @@ class SettingsTest {
         assertThat(options.initialCluster()).isEqualTo(Map.of("default", URI.create("http://localhost:2380")));
         assertThat(options.dataDirectory()).isEqualTo(Path.of("default.mandate"));
         assertThat(options.advertiseClientUrls()).isEqualTo(options.listenClientUrls());
-        assertThat(options.autoCompaction()).isEqualTo(AutoCompaction.OFF);
+        assertThat(options.autoCompaction()).isEqualTo(AutoCompaction.WHEN_FULL);
+        assertThat(options.corsOrigins()).isEmpty();
     }
 
     @Test
