@@ -78,7 +78,7 @@ class HandlersTest {
             CompletableFuture<Boolean> answer = new CompletableFuture<>();
             shop.onCharge = (charge, delivery) -> {
                 if (charge.invoice() == 0) {
-                    answer.join();
+                    delivery.complete(answer::join);
                 } else if (delivery.attempt() == 1) {
                     answer.get();
                 }
@@ -98,6 +98,16 @@ class HandlersTest {
 
         public boolean isWrapped() {
             return isWrapped;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Gift;
+        }
+
+        @Override
+        public int hashCode() {
+            return 0;
         }
     }
 

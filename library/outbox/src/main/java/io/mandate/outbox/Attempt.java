@@ -98,24 +98,31 @@ final class Attempt implements Delivery {
         thread.interrupt();
     }
 
-    /**
-     * Interrupts a handler at its time limit. If it does not return then, its message is dead, because each retry would
-     * take another thread. The handler keeps its place until it returns.
-     */
+    /** Interrupts a handler once, at its time limit. */
     void enforceTimeLimit(long nowNanos) {
-        long overdueNanos = nowNanos - claimedNanos - lane.handler.timeLimit().toNanos();
-        if (outcome.get() != null || overdueNanos < 0) {
-            return;
-        }
-        if (!isOverdue) {
+        if (!isOverdue && overdueNanos(nowNanos) >= 0) {
             isOverdue = true;
             LOG.warn("outbox-call-timed-out handler={} message={}", lane.handler.name(), claim.id());
             thread.interrupt();
-        } else if (overdueNanos > parts.claims().lease().toNanos()) {
-            lane.abandoned.incrementAndGet();
-            if (!end(new Outcome(Result.ABANDONED, Retries.hung(), null))) {
-                lane.abandoned.decrementAndGet();
-            }
+        }
+    }
+
+    /** Whether the handler has ignored that interruption for the length of a lease. */
+    boolean hangs(long nowNanos) {
+        return overdueNanos(nowNanos) > parts.claims().lease().toNanos();
+    }
+
+    private long overdueNanos(long nowNanos) {
+        return outcome.get() != null
+                ? -1
+                : nowNanos - claimedNanos - lane.handler.timeLimit().toNanos();
+    }
+
+    /** Ends the attempt of a handler that hangs, which keeps its place until it returns. */
+    void abandon() {
+        lane.abandoned.incrementAndGet();
+        if (!end(new Outcome(Result.ABANDONED, null, null))) {
+            lane.abandoned.decrementAndGet();
         }
     }
 
@@ -260,16 +267,7 @@ final class Attempt implements Delivery {
     void storeUnlessReturned(Connection connection) throws SQLException {
         Outcomes.Next next = outcome().next();
         if (next != null) {
-            if (outcome().result() == Result.ABANDONED) {
-                // Its completion may still have the row. If that cannot be ended, the lease runs out.
-                try {
-                    parts.leases().takeBack(connection, claim, next);
-                } catch (SQLException leftToTheLease) {
-                    return;
-                }
-            } else {
-                parts.outcomes().put(connection, claim, next);
-            }
+            parts.outcomes().put(connection, claim, next);
             if (next.state() == State.DEAD) {
                 LOG.error("outbox-message-dead handler={} message={}", lane.handler.name(), claim.id());
             }

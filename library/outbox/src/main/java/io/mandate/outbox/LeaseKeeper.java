@@ -81,9 +81,27 @@ final class LeaseKeeper implements AutoCloseable {
             if (nowNanos - each.getValue() >= ageNanosMin) {
                 parts.leases().renew(connection, each.getKey().claim);
                 held.replace(each.getKey(), nowNanos);
+                if (each.getKey().hangs(nowNanos)) {
+                    giveUp(connection, each.getKey());
+                }
             }
         }
         return true;
+    }
+
+    /** A retry would take another thread, so the message is dead. Its lease is kept until that is stored. */
+    private void giveUp(Connection connection, Attempt hung) {
+        try {
+            if (parts.leases().takeBack(connection, hung.claim, Retries.hung())) {
+                LOG.error("outbox-message-dead handler={} message={}", hung.lane.handler.name(), hung.claim.id());
+            }
+            if (!parts.leases().isRunning(connection, hung.claim)) {
+                release(hung);
+                hung.abandon();
+            }
+        } catch (SQLException refused) {
+            complaints.ofEviction(refused);
+        }
     }
 
     /** Takes back messages and deletes finished ones in the background, unless that is under way. */

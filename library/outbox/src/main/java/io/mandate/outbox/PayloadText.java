@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 record PayloadText(Payloads json) {
     static final int BYTES_MAX = 256 << 10;
 
-    private static final String REMEDY =
-            "Make it a record of ids and values, with lists for arrays and Instant for times";
+    private static final String REMEDY = "Make it a record of ids and values, with Instant for times";
 
     String write(Object payload) {
         String refusal = "a " + payload.getClass().getName() + " cannot be sent: ";
@@ -21,7 +20,7 @@ record PayloadText(Payloads json) {
         boolean isKept;
         try {
             text = json.write(payload);
-            isKept = payload.equals(json.read(text, payload.getClass()));
+            isKept = SameValues.in(payload, json.read(text, payload.getClass()));
         } catch (Exception failure) {
             throw new IllegalArgumentException(
                     refusal + "the JSON library cannot write it and read it back. " + REMEDY, failure);

@@ -30,6 +30,7 @@ class ForeignInternalsTest {
     /** These reflect only on the application's own classes, or on a public API that may be absent. */
     private static final List<String> HARMLESS = List.of(
             "jobs/JobMethod",
+            "outbox/SameValues",
             "runs/RunUnits",
             "spring/HandlerMethods",
             "annotations/GuardUse",

@@ -47,6 +47,16 @@ public record Leases(Table table, Outcomes outcomes, Duration lease, Duration ke
                 || (new Evictions(table).end(connection, claim) && outcomes.putIfUnlocked(connection, claim, next));
     }
 
+    public boolean isRunning(Connection connection, Claim claim) throws SQLException {
+        return Sql.of(
+                                "SELECT COUNT(*) FROM " + table.name + " WHERE id = ? AND attempt = ? AND "
+                                        + State.RUNNING.is(),
+                                claim.id(),
+                                (long) claim.attempt())
+                        .number(connection)
+                > 0;
+    }
+
     /**
      * Deletes some rows that are done and due, and returns whether there may be more. A key stays while its message
      * does.
