@@ -40,6 +40,7 @@ public final class ConsoleFiles {
             "progress.js",
             "steering.js",
             "application.js",
+            "outbox.js",
             "map.js");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");

@@ -17,7 +17,15 @@ class CompletenessTest {
 
     /** These only write texts, or hold values. */
     private static final List<String> NO_PARSERS = List.of(
-            "AnswerText", "BodyLimitText", "FailureText", "JobRecord", "LogText", "ShownText", "SqlText", "TermRecord");
+            "AnswerText",
+            "BodyLimitText",
+            "FailureText",
+            "JobRecord",
+            "LogText",
+            "PayloadText",
+            "ShownText",
+            "SqlText",
+            "TermRecord");
 
     /** The page on verification names these under "What is not covered". */
     private static final List<String> NOT_FUZZED = List.of("FenceRecord", "OutcomesCodec");
