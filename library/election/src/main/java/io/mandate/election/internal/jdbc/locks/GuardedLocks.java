@@ -121,7 +121,7 @@ public final class GuardedLocks {
         SqlName named = settingsOf(source).schema();
         SqlName schema = named != null || home == null ? named : new SqlName(home, true);
         try (Connection spare = SpareConnections.ifBeside(
-                SpareConnections.beside(source, () -> SpareConnections.roleOf(connection)), connection)) {
+                SpareConnections.beside(source, () -> SpareConnections.roleOf(connection)), connection, source)) {
             new TableCreation(spare == null ? source : lending(spare, source), new GuardSchema(schema)).run();
             return true;
         } catch (SQLException failure) {

@@ -58,7 +58,12 @@ public final class SpareConnections {
      * Returns a spare connection if it has the address of another, and else closes it: a wrapper may route past the
      * pool that it unwraps to.
      */
-    public static @Nullable Connection ifBeside(@Nullable Connection spare, Connection other) throws SQLException {
+    public static @Nullable Connection ifBeside(@Nullable Connection spare, Connection other, DataSource source)
+            throws SQLException {
+        // The addresses of one pool's connections may differ, because Connector/J makes some up.
+        if (Pools.sizeOf(source).isPresent()) {
+            return spare;
+        }
         boolean isSame = false;
         try {
             isSame = spare != null

@@ -15,7 +15,9 @@ record Borrowing(Connection connection, DataSource source, Connections again, bo
     /** Opens a second connection for the guard's own statements, while this one is held. */
     Connection second() throws SQLException {
         Connection spare = SpareConnections.ifBeside(
-                SpareConnections.besideExhausted(source, () -> SpareConnections.roleOf(connection)), connection);
+                SpareConnections.besideExhausted(source, () -> SpareConnections.roleOf(connection)),
+                connection,
+                source);
         return spare == null ? again.open() : spare;
     }
 }

@@ -195,7 +195,8 @@ final class MarkedSession {
     }
 
     private Connection second() throws SQLException {
-        Connection spare = SpareConnections.ifBeside(SpareConnections.besideExhausted(source, () -> "none"), physical);
+        Connection spare =
+                SpareConnections.ifBeside(SpareConnections.besideExhausted(source, () -> "none"), physical, source);
         return spare == null ? more.open() : spare;
     }
 
