@@ -36,7 +36,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** What a session guard also promises on PostgreSQL, MySQL and MariaDB. */
 @ExtendWith(OutputCaptureExtension.class)
-abstract class ServerContract extends SessionGuardContract {
+abstract class ServerContract extends StreakContract {
     ServerContract(Database database) throws SQLException {
         super(database);
     }
@@ -46,10 +46,6 @@ abstract class ServerContract extends SessionGuardContract {
 
     /** A part of the remedy for a user who may not end another user's session. */
     abstract String grant();
-
-    abstract String releaseAllLocks();
-
-    abstract String useSchema(String name);
 
     @Test
     void withoutTheRightToEndASessionTheSuccessorWaitsAndNamesTheGrant() throws Exception {
@@ -111,15 +107,6 @@ abstract class ServerContract extends SessionGuardContract {
         });
 
         assertThat(rig.authors()).isEqualTo(isReplaced ? List.of() : List.of("old"));
-    }
-
-    static void onOtherThread(Callable<?> work) throws Exception {
-        ExecutorService thread = Executors.newSingleThreadExecutor();
-        try {
-            thread.submit(work).get();
-        } finally {
-            thread.shutdown();
-        }
     }
 
     @Test

@@ -90,7 +90,8 @@ public record RunContext(
         if (guard == null) {
             guard = guardOutsideRun(source);
         }
-        return guard == null ? open.call() : guard.connect(source, open);
+        Callable<Connection> fromPool = () -> KeptConnection.borrow(source, open);
+        return guard == null ? fromPool.call() : guard.connect(source, fromPool);
     }
 
     /** Whether {@link #connect} would put a connection of this data source under the session guard alone. */

@@ -145,7 +145,7 @@ final class Predecessors {
     }
 
     /**
-     * As {@link #end}, for a run that waits for its turn. A failure is left to the run's own use of the database.
+     * As {@link #end}, for a run that waits for a permit. A failure is left to the run's own use of the database.
      *
      * @param withConnection runs work on a connection that is not watched
      */

@@ -139,7 +139,7 @@ public final class RunFailures {
         if (isOutage(hasBegunUnit)) {
             return new DatabaseOutageException(job, failure);
         } else if (wasHeldUp || SqlFailures.isContention(failure)) {
-            return new HoldUpException(job, "was held up by another transaction", failure);
+            return new HoldUpException(job, "was blocked by another transaction", failure);
         } else if (lacksDatabase(failure)) {
             return hasDonePiece
                     ? new SetbackException(job, failure)

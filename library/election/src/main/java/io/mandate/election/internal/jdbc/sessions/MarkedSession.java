@@ -122,6 +122,11 @@ final class MarkedSession {
         return true;
     }
 
+    /** Whether the session, which is in no transaction, still has its mark and still finds the same fence. */
+    boolean isStillMarked() throws SQLException {
+        return fence.stillMarks(latestUse().connection, mark);
+    }
+
     /** Rolls back an open transaction. The pool would roll back too, but only after the mark is gone. */
     private void rollBack(Connection connection) throws SQLException {
         if (!Objects.equals(DriverInternals.hasBegunTransaction(physical), false)) {
@@ -201,7 +206,7 @@ final class MarkedSession {
     }
 
     /** Logs only at DEBUG, because the job has seen the failure too if it concerns the job's work. */
-    private static void logFailure(Exception failure) {
+    static void logFailure(Exception failure) {
         LOG.debug("marked-session-discarded cause=\"{}\"", LogText.escaped(SqlFailures.summary(failure)));
     }
 }

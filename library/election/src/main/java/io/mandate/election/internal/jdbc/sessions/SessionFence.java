@@ -416,6 +416,17 @@ public final class SessionFence {
                 : Release.SCHEMA_CHANGED;
     }
 
+    /** Whether a session that is in no transaction still has its mark, and still finds the fence of that mark. */
+    boolean stillMarks(Connection connection, SessionMark mark) throws SQLException {
+        SessionMarks marks = OwnSessions.marksOf(connection);
+        if (!marks.unmarksInTransaction()) {
+            return marks.has(table(connection, schema), mark);
+        }
+        try (AutoCommit idle = AutoCommit.on(connection)) {
+            return marks.has(table(idle.connection(), schema), mark);
+        }
+    }
+
     /**
      * Removes the mark of a session that is already back in its pool. Another thread may be using the session, so this
      * method does not change auto-commit or any other setting.

@@ -21,7 +21,8 @@ public final class DerivedObjects {
     @FunctionalInterface
     public interface Behaviour {
         /**
-         * Returns the handler for an object's calls, which works on the object itself and not on proxies.
+         * Returns the handler for an object's calls, which works on the object itself and not on proxies. The handler
+         * of a result set does not see the calls that read it.
          *
          * @param madeWith the arguments of the call that has returned the object, such as a statement's SQL
          */
@@ -64,7 +65,11 @@ public final class DerivedObjects {
         Member(Object target, Proxies.Calls calls, Function<Proxies.Calls, ?> proxyOf, @Nullable Member parent) {
             this.target = target;
             this.parent = parent;
-            this.proxy = proxyOf.apply((method, arguments) -> shown(calls.call(method, arguments), method, arguments));
+            Object made = proxyOf.apply((method, arguments) -> shown(calls.call(method, arguments), method, arguments));
+            this.proxy = target instanceof ResultSet rows
+                    ? DirectRows.of(
+                            rows, made, value -> value instanceof ResultSet ? child(value, new Object[0]).proxy : value)
+                    : made;
         }
 
         private @Nullable Object shown(@Nullable Object result, Method method, Object[] arguments) {

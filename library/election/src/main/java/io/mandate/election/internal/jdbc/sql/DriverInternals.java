@@ -2,6 +2,7 @@ package io.mandate.election.internal.jdbc.sql;
 
 import io.mandate.election.spi.retry.LogText;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -9,6 +10,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.sql.Wrapper;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,14 @@ public final class DriverInternals {
     private static final int IN_TRANSACTION = 1;
 
     private static final Set<String> UNANSWERED = ConcurrentHashMap.newKeySet();
+
+    /** Finding a method takes longer than the rest of a guard's check. */
+    private static final ClassValue<Map<String, Method>> GETTERS = new ClassValue<>() {
+        @Override
+        protected Map<String, Method> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+    };
 
     private DriverInternals() {}
 
@@ -197,7 +207,13 @@ public final class DriverInternals {
     }
 
     public static Object get(Object target, String method) throws ReflectiveOperationException {
-        return target.getClass().getMethod(method).invoke(target);
+        Map<String, Method> known = GETTERS.get(target.getClass());
+        Method getter = known.get(method);
+        if (getter == null) {
+            getter = target.getClass().getMethod(method);
+            known.put(method, getter);
+        }
+        return getter.invoke(target);
     }
 
     /**

@@ -79,7 +79,7 @@ public final class PoolShare {
                 LockSupport.parkNanos(this, POLL_NANOS);
             }
             if (Thread.interrupted()) {
-                throw new InterruptedException("interrupted while it waited for its turn at the connection pool");
+                throw new InterruptedException("interrupted while it waited for a permit to use the pool");
             }
         }
     }

@@ -22,10 +22,13 @@ public final class LockFence {
     /**
      * @param lane how many other transactions of the term are open in this database. A row stays locked until its
      *     transaction ends, so each of them needs its own
+     * @param readsFirst as for {@link PostgresKeyLock}
      */
-    public LockFence(DataSource source, JdbcGuardOptions settings, Term term, int lane) {
+    public LockFence(DataSource source, JdbcGuardOptions settings, Term term, int lane, boolean readsFirst) {
         this.resource = new GuardedResource(
-                source, settings.withResource(LockLanes.resourceOf(term.election(), lane)), PostgresKeyLock::new);
+                source,
+                settings.withResource(LockLanes.resourceOf(term.election(), lane)),
+                eviction -> new PostgresKeyLock(eviction, readsFirst));
     }
 
     /**

@@ -1,0 +1,88 @@
+package io.mandate.election.internal.run;
+
+import java.sql.Connection;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection that its thread has closed, and that a guard keeps out of the pool for that thread's next borrowing. It
+ * goes back before anybody else asks that pool, and none is kept while somebody is asking a pool. Thread-safe.
+ */
+public abstract class KeptConnection {
+    private static final Map<Thread, KeptConnection> ALL = new ConcurrentHashMap<>();
+
+    /**
+     * How many threads are asking a pool. A borrower counts itself and then looks for kept connections, and a keeper
+     * does both in the other order, so at least one of them sees the other.
+     */
+    private static final AtomicInteger BORROWERS = new AtomicInteger();
+
+    protected final DataSource source;
+    private final Thread keeper = Thread.currentThread();
+    private boolean isKept;
+
+    protected KeptConnection(DataSource source) {
+        this.source = source;
+    }
+
+    /** Returns the connection to its pool. Never throws. */
+    protected abstract void close();
+
+    static Connection borrow(DataSource source, Callable<Connection> open) throws Exception {
+        BORROWERS.incrementAndGet();
+        try {
+            giveBackIf(kept -> kept.source == source);
+            return open.call();
+        } finally {
+            BORROWERS.decrementAndGet();
+        }
+    }
+
+    /** Returns when these connections are in their pools, also if another thread has begun to give them back. */
+    public static void giveBackIf(Predicate<KeptConnection> which) {
+        if (!ALL.isEmpty()) {
+            ALL.values().stream().filter(which).forEach(KeptConnection::giveBack);
+        }
+    }
+
+    public static @Nullable KeptConnection ofThisThread() {
+        return ALL.get(Thread.currentThread());
+    }
+
+    /** Keeps the connection, or else gives it back. */
+    public final void keep() {
+        synchronized (this) {
+            isKept = true;
+        }
+        KeptConnection earlier = ALL.put(keeper, this);
+        if (earlier != null) {
+            earlier.giveBack();
+        }
+        if (BORROWERS.get() > 0) {
+            giveBack();
+        }
+    }
+
+    /** Returns whether the caller now has the connection. */
+    public final synchronized boolean take() {
+        boolean was = isKept;
+        isKept = false;
+        ALL.remove(keeper, this);
+        return was;
+    }
+
+    public final synchronized void giveBack() {
+        if (isKept) {
+            try {
+                close();
+            } finally {
+                take();
+            }
+        }
+    }
+}
