@@ -330,7 +330,7 @@ class LeaderScheduleTest {
         time.runFor(Duration.ofMinutes(10));
         Instant slot = START.plus(Duration.ofHours(1));
         assertThat(ran).containsExactly(slot, slot, slot);
-        assertThat(remembered().finished()).isPresent();
+        assertThat(remembered().slot()).isEqualTo(slot);
     }
 
     @Test

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 
 /**
  * A store that reads records and replaces them by compare-and-set, as most databases can. {@link EmulatedLeases} turns
@@ -150,17 +149,6 @@ public interface CasStore extends AutoCloseable {
      */
     default Watch watch(String name, Runnable changed) {
         return Watch.NONE;
-    }
-
-    /**
-     * Registers a callback as {@link #watch(String, Runnable)} does, which is the default. Override this method if
-     * prompt calls have a cost even while nothing changes.
-     *
-     * @param urgent returns false while a call may come a fraction of a second late, as for a candidate that is not
-     *     next in its queue. It is thread-safe and does not block
-     */
-    default Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
-        return watch(name, changed);
     }
 
     /**

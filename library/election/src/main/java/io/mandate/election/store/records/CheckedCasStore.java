@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 
 /**
  * Wraps an adapter and enforces the contract of {@link CasStore}: an exception that the adapter throws becomes a failed
@@ -77,11 +76,6 @@ final class CheckedCasStore implements CasStore {
     @Override
     public Watch watch(String name, Runnable changed) {
         return adapter.watch(name, changed);
-    }
-
-    @Override
-    public Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
-        return adapter.watch(name, changed, urgent);
     }
 
     @Override

@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record is polled often after it has changed, and then less and less, down to once for each renewal of the
  * observed lease. If the store reports changes of records itself, only leases are polled.
- *
- * <p>The adapter is told that a watch is urgent, unless this client already leads or is not next in the queue.
  */
 final class KeyWatches implements Keys.Listener {
     /** The longest pause between polls, so that a resignation is noticed within this time even if leases are long. */
@@ -58,7 +56,6 @@ final class KeyWatches implements Keys.Listener {
         final String prefix;
         final Runnable changed;
         List<Entry> last = List.of();
-        boolean urgent = true;
 
         KeyWatch(String prefix, Runnable changed) {
             this.prefix = prefix;
@@ -89,19 +86,6 @@ final class KeyWatches implements Keys.Listener {
 
         void see(KeysRecord found) {
             last = livingEntries(found, prefix);
-            urgent = last.isEmpty() || !(leases.isHeldHere(last.get(0).leaseId()) || isOfKeyThatWaits(found));
-        }
-
-        /**
-         * Whether the watched key has a lease and is not first in its queue, so that at least two candidates must leave
-         * before this client leads.
-         */
-        private boolean isOfKeyThatWaits(KeysRecord found) {
-            Entry entry = last.get(0);
-            return entry.leaseId() != 0
-                    && firstOfQueue(found, entry)
-                            .filter(first -> !first.equals(entry))
-                            .isPresent();
         }
 
         /**
@@ -118,9 +102,6 @@ final class KeyWatches implements Keys.Listener {
         final String name;
         final Set<KeyWatch> watches = new LinkedHashSet<>();
         final Watch ofStore;
-        /** Whether any watch of this record is urgent. Volatile, because the store's threads read it. */
-        volatile boolean urgent = true;
-
         Moment changed = loop.now();
         /** When the next poll is due; null while a poll is under way. */
         @Nullable
@@ -128,11 +109,7 @@ final class KeyWatches implements Keys.Listener {
 
         WatchedRecord(String name) {
             this.name = name;
-            this.ofStore = records.watch(name, () -> keys.find(name), () -> urgent);
-        }
-
-        void noteUrgency() {
-            urgent = watches.stream().anyMatch(watch -> watch.urgent);
+            this.ofStore = records.watch(name, () -> keys.find(name));
         }
 
         List<Entry> observed() {
@@ -170,13 +147,11 @@ final class KeyWatches implements Keys.Listener {
         WatchedRecord record = watched.computeIfAbsent(KeysRecord.nameFor(prefix), WatchedRecord::new);
         keys.lastKnown(record.name).ifPresent(watch::see);
         record.watches.add(watch);
-        record.noteUrgency();
         record.due = loop.now();
         plan();
         loop.execute(changed);
         return () -> loop.execute(() -> {
             record.watches.remove(watch);
-            record.noteUrgency();
             if (record.watches.isEmpty() && watched.remove(record.name, record)) {
                 record.ofStore.close();
             }
@@ -210,7 +185,6 @@ final class KeyWatches implements Keys.Listener {
                 watch.changed.run();
             }
         }
-        record.noteUrgency();
     }
 
     /** Polls a record that has just changed sooner, because more changes are likely to follow. */

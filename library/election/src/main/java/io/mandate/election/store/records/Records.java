@@ -17,7 +17,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -248,8 +247,8 @@ final class Records {
     }
 
     /** As {@link CasStore#watch}, but runs the callback on the loop. */
-    Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
-        return store.watch(name, () -> loop.execute(changed), urgent);
+    Watch watch(String name, Runnable changed) {
+        return store.watch(name, () -> loop.execute(changed));
     }
 
     /**

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,12 +199,7 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
 
     @Override
     public Watch watch(String name, Runnable changed) {
-        return watch(name, changed, () -> true);
-    }
-
-    @Override
-    public Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
-        Watch watch = watches.add(name, changed, urgent);
+        Watch watch = watches.add(name, changed);
         if (notifications != null && notifications.hears()) {
             changed.run();
         }

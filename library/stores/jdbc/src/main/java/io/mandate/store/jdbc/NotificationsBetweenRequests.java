@@ -28,18 +28,20 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Acquiring a worker and a connection costs more CPU time than the poll itself. So an idle store keeps both between
  * polls, in a pause that any request ends ({@link Requests#restUntil}). Only this interruptible pause is lengthened
- * while no watch is urgent, so a process that starts to wait for a lock notices its release promptly.
+ * while nothing changes, so a process that starts to wait for a lock notices its release promptly.
  */
 final class NotificationsBetweenRequests implements Listening {
     private static final Logger LOG = LoggerFactory.getLogger(NotificationsBetweenRequests.class);
 
-    /** The longest pause between urgent polls. It adds to a hand-over's latency, but each poll costs CPU time. */
-    private static final long PAUSE_MILLIS_MAX = 50;
-    /** The pause of an idle store that has no urgent watch. */
-    private static final long IDLE_PAUSE_MILLIS = 300;
     /**
-     * All watches count as urgent for this long after a change, because one change in a queue of candidates is often
-     * followed by another.
+     * The longest pause between polls after a change. It adds to a hand-over's latency, but each poll costs CPU time.
+     */
+    private static final long PAUSE_MILLIS_MAX = 50;
+    /** The pause of an idle store. */
+    private static final long IDLE_PAUSE_MILLIS = 500;
+    /**
+     * Polls are frequent for this long after a change, because one change in a queue of candidates is often followed by
+     * another.
      */
     private static final long URGENT_MILLIS = 10_000;
     /** The pause before a poll is the time since a watch began or was notified of a change, divided by this number. */
@@ -51,7 +53,7 @@ final class NotificationsBetweenRequests implements Listening {
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     /** The longest use of a connection for polls. Old and spare connections are closed only between two uses. */
-    private static final long STAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration STAY_MAX = Duration.ofSeconds(2);
 
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
     /**
@@ -116,16 +118,15 @@ final class NotificationsBetweenRequests implements Listening {
     }
 
     private void askForPolls(int failures) {
-        Duration limit = timeout.present();
-        long endNanos = System.nanoTime() + Math.min(STAY_NANOS_MAX, limit.toNanos() / 2);
-        requests.askInBackground(limit, connection -> pollUntil(connection, endNanos))
+        long endNanos = System.nanoTime() + STAY_MAX.toNanos();
+        requests.askInBackground(timeout.present(), STAY_MAX, connection -> pollUntil(connection, endNanos))
                 .whenComplete((heard, failure) -> polled(failure == null && heard, failure, failures));
     }
 
     private void polled(boolean heard, @Nullable Throwable failure, int failuresBefore) {
         hears = heard;
         if (heard) {
-            pollAfter(nextPollNanos(true) - System.nanoTime(), 0);
+            pollAfter(nextPollNanos(false) - System.nanoTime(), 0);
             return;
         }
         // Forget which connections listen, so that the next poll runs LISTEN again and triggers all watches. A watch
@@ -160,7 +161,7 @@ final class NotificationsBetweenRequests implements Listening {
         long nextNanos;
         do {
             poll(inbox);
-            nextNanos = nextPollNanos(watches.hasUrgentOne());
+            nextNanos = nextPollNanos(true);
         } while (requests.restUntil(nextNanos - endNanos < 0 ? nextNanos : endNanos) && nextNanos - endNanos < 0);
         return true;
     }
@@ -173,13 +174,13 @@ final class NotificationsBetweenRequests implements Listening {
         }
     }
 
-    private long nextPollNanos(boolean urgent) {
+    private long nextPollNanos(boolean isInterruptible) {
         long quietMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, polledNanos - changedNanos));
-        return polledNanos + TimeUnit.MILLISECONDS.toNanos(pauseMillis(quietMillis, urgent));
+        return polledNanos + TimeUnit.MILLISECONDS.toNanos(pauseMillis(quietMillis, isInterruptible));
     }
 
-    static long pauseMillis(long quietMillis, boolean urgent) {
-        return urgent || quietMillis < URGENT_MILLIS
+    static long pauseMillis(long quietMillis, boolean isInterruptible) {
+        return !isInterruptible || quietMillis < URGENT_MILLIS
                 ? Math.min(PAUSE_MILLIS_MAX, 1 + quietMillis / POLLS_SINCE_CHANGE)
                 : IDLE_PAUSE_MILLIS;
     }

@@ -4,7 +4,6 @@ import io.mandate.election.store.Watch;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -15,12 +14,10 @@ final class RecordWatches {
     private final class RecordWatch implements Watch {
         private final String record;
         private final Runnable changed;
-        private final BooleanSupplier urgent;
 
-        RecordWatch(String record, Runnable changed, BooleanSupplier urgent) {
+        RecordWatch(String record, Runnable changed) {
             this.record = record;
             this.changed = changed;
-            this.urgent = urgent;
         }
 
         @Override
@@ -32,19 +29,10 @@ final class RecordWatches {
     /** All open watches, which are compared by identity. */
     private final Set<RecordWatch> all = ConcurrentHashMap.newKeySet();
 
-    Watch add(String record, Runnable changed, BooleanSupplier urgent) {
-        RecordWatch watch = new RecordWatch(record, changed, urgent);
+    Watch add(String record, Runnable changed) {
+        RecordWatch watch = new RecordWatch(record, changed);
         all.add(watch);
         return watch;
-    }
-
-    boolean hasUrgentOne() {
-        for (RecordWatch watch : all) {
-            if (watch.urgent.getAsBoolean()) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Calls back for the records that may have changed, and returns whether any of them is watched. */

@@ -123,20 +123,22 @@ final class Requests {
     }
 
     <A> CompletableFuture<A> ask(Duration limit, Request<A> request) {
-        return enqueue(new Asked<>(request, others, limit), WAITING_MAX);
+        return enqueue(new Asked<>(request, others, limit, Duration.ZERO), WAITING_MAX);
     }
 
     /** Like {@link #ask}, for a lease request, which runs before all requests that are not for leases. */
     <A> CompletableFuture<A> askForLease(Duration limit, Request<A> request) {
-        return enqueue(new Asked<>(request, leases, limit), LEASES_WAITING_MAX);
+        return enqueue(new Asked<>(request, leases, limit, Duration.ZERO), LEASES_WAITING_MAX);
     }
 
     /**
      * Runs a background task like {@link #ask}. There is only one such task at a time. It does not justify a second
      * connection, and its success does not show that the server answers, because it may send nothing.
+     *
+     * @param rest how long it may {@linkplain #restUntil rest}, which is added to its limit
      */
-    synchronized <A> CompletableFuture<A> askInBackground(Duration limit, Request<A> request) {
-        Asked<A> asked = new Asked<>(request, others, limit);
+    synchronized <A> CompletableFuture<A> askInBackground(Duration limit, Duration rest, Request<A> request) {
+        Asked<A> asked = new Asked<>(request, others, limit, rest);
         background = asked;
         return enqueue(asked, WAITING_MAX);
     }
@@ -184,13 +186,15 @@ final class Requests {
         unanswered.add(asked);
         notifyAll();
         startWorkers();
-        return asked.answer.orTimeout(asked.limitMillis, TimeUnit.MILLISECONDS).handle((value, failure) -> {
-            forget(asked);
-            if (failure == null) {
-                return value;
-            }
-            throw new CompletionException(failure instanceof TimeoutException ? asked.overdue() : failure);
-        });
+        return asked.answer
+                .orTimeout(asked.deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                .handle((value, failure) -> {
+                    forget(asked);
+                    if (failure == null) {
+                        return value;
+                    }
+                    throw new CompletionException(failure instanceof TimeoutException ? asked.overdue() : failure);
+                });
     }
 
     private synchronized void forget(Asked<?> asked) {
@@ -420,9 +424,9 @@ final class Requests {
          */
         private boolean aborted;
 
-        Asked(Request<A> request, Set<Asked<?>> queue, Duration limit) {
+        Asked(Request<A> request, Set<Asked<?>> queue, Duration limit, Duration rest) {
             this.limitMillis = limit.toMillis();
-            this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
+            this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis) + rest.toNanos();
             this.request = request;
             this.queue = queue;
         }

@@ -28,7 +28,7 @@ class IdlePollsTest {
 
     private void restForEver() throws Exception {
         CompletableFuture<Thread> worker = new CompletableFuture<>();
-        requests.askInBackground(FOR_EVER, connection -> {
+        requests.askInBackground(FOR_EVER, Duration.ZERO, connection -> {
             worker.complete(Thread.currentThread());
             return rested.complete(requests.restUntil(System.nanoTime() + FOR_EVER.toNanos()));
         });
@@ -38,7 +38,10 @@ class IdlePollsTest {
 
     @Test
     void anIdleStoreKeepsItsConnectionThroughThePause() throws Exception {
-        assertThat(requests.askInBackground(FOR_EVER, connection -> requests.restUntil(System.nanoTime() + 1_000_000))
+        assertThat(requests.askInBackground(
+                                FOR_EVER,
+                                Duration.ZERO,
+                                connection -> requests.restUntil(System.nanoTime() + 1_000_000))
                         .get())
                 .isTrue();
     }
@@ -75,9 +78,9 @@ class IdlePollsTest {
     }
 
     @Test
-    void aPauseIsLongOnlyIfNoWatchIsUrgentAndNothingHasChangedLately() {
-        assertThat(NotificationsBetweenRequests.pauseMillis(60_000, true)).isEqualTo(50);
-        assertThat(NotificationsBetweenRequests.pauseMillis(9_000, false)).isEqualTo(50);
-        assertThat(NotificationsBetweenRequests.pauseMillis(60_000, false)).isEqualTo(300);
+    void aPauseIsLongOnlyIfARequestCanEndItAndNothingHasChangedLately() {
+        assertThat(NotificationsBetweenRequests.pauseMillis(60_000, false)).isEqualTo(50);
+        assertThat(NotificationsBetweenRequests.pauseMillis(9_000, true)).isEqualTo(50);
+        assertThat(NotificationsBetweenRequests.pauseMillis(60_000, true)).isEqualTo(500);
     }
 }

@@ -138,7 +138,7 @@ class PostgresConnectionsTest {
         });
         AtomicInteger begun = new AtomicInteger();
         RecordWatches watches = new RecordWatches();
-        watches.add("keys/never-written", begun::incrementAndGet, () -> true);
+        watches.add("keys/never-written", begun::incrementAndGet);
         Notifications notifications = new Notifications(Connections.of(source), watches, 300);
         try {
             eventually("it listens", notifications::hears);

@@ -72,42 +72,6 @@ class EmulatedLeasesTest {
     }
 
     @Test
-    void aWatchBecomesUrgentWhenItsKeyIsTheFirstOfTheQueue() {
-        hold("e/first");
-        hold("e/second");
-        observer.watch("e/second", () -> {});
-        time.runFor(MOMENT);
-        assertThat(observerRecords.isUrgent()).isFalse();
-
-        get(holder.delete("e/first", get(holder.read("e/first")).orElseThrow().creation()));
-        time.runFor(Duration.ofMillis(TTL_MILLIS / 2));
-
-        assertThat(observerRecords.isUrgent()).isTrue();
-    }
-
-    @Test
-    void aWatchOfTheWholeQueueIsUrgentExceptForTheLeader() {
-        hold("e/first");
-        holder.watch("e/", () -> {});
-        observer.watch("e/", () -> {});
-        time.runFor(MOMENT);
-
-        assertThat(holderRecords.isUrgent()).isFalse();
-        assertThat(observerRecords.isUrgent()).isTrue();
-    }
-
-    @Test
-    void aWatchOfAKeyWithoutALeaseMakesItsRecordUrgent() {
-        hold("e/first");
-        get(holder.compareAndSet("e/plan", 0, "v", 0));
-        holder.watch("e/first", () -> {});
-        holder.watch("e/plan", () -> {});
-        time.runFor(MOMENT);
-
-        assertThat(holderRecords.isUrgent()).isTrue();
-    }
-
-    @Test
     void aClientThatLosesEveryRaceForTheProbesStillStarts() {
         MemoryRecords records = table.connect();
         MemoryRecords rival = table.connect();

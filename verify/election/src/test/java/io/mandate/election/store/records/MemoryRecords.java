@@ -1,17 +1,14 @@
 package io.mandate.election.store.records;
 
-import io.mandate.election.store.Watch;
 import io.mandate.testkit.internal.tools.InMemoryCasStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Records in memory that answer at once, and between whose requests another client can act. */
 class MemoryRecords extends InMemoryCasStore {
-    private BooleanSupplier lastUrgency = () -> true;
     private Runnable beforeNextWrite = () -> {};
     private Consumer<String> beforeReads = name -> {};
     private CompletableFuture<Void> nextWrite = CompletableFuture.completedFuture(null);
@@ -42,17 +39,6 @@ class MemoryRecords extends InMemoryCasStore {
     /** Runs an action of another client before each read; it receives the name of the record. */
     void beforeReads(Consumer<String> interference) {
         beforeReads = interference;
-    }
-
-    /** Whether the record that was watched last is urgent now. */
-    boolean isUrgent() {
-        return lastUrgency.getAsBoolean();
-    }
-
-    @Override
-    public Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
-        lastUrgency = urgent;
-        return watch(name, changed);
     }
 
     @Override

@@ -40,10 +40,10 @@ import java.util.function.Predicate;
  * the job), and each returns the next state.
  *
  * <p>A leader first writes its token into the job's record, so no earlier term can write there any more. Then it does
- * what {@link JobRules#step} says. A run takes four compare-and-set writes. The first marks the run as begun in the
- * {@link JobRecord}, and fails if an operator has paused the job. The second claims the slot in the {@link SlotRecord},
- * which only one leader can do. After the work, two more writes store the run's end in both records, in the same order.
- * If another term has written in between, the leader reads both again.
+ * what {@link JobRules#step} says. A run takes up to four compare-and-set writes. The first marks the run as begun in
+ * the {@link JobRecord}, and fails if an operator has paused the job. The second claims the slot in the
+ * {@link SlotRecord}, which only one leader can do. After the work, two more writes store the run's end in both
+ * records, in the same order. If another term has written in between, the leader reads both again.
  *
  * <p>A run on an operator's behalf also begins while the job is paused, and writes only the job's record.
  *
@@ -314,8 +314,11 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         return stored().progress().running().isPresent() && writes(noteOf(state).changed()) ? state : endSlot(state);
     }
 
+    /**
+     * The slot record's end matters only if the job's record is lost, and only to a job that repeats an aborted run.
+     */
     private JobState endSlot(RecordingEnd state) {
-        if (state.isExtra()) {
+        if (state.isExtra() || spec.policy().missedRuns() == MissedRuns.SKIP) {
             return decide(now());
         }
         records.write(slotOf(state.run()));

@@ -75,7 +75,7 @@ record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
             case Claims claims ->
                 "the store, to claim the slot at " + claims.run().slot();
             case RecordingCutOff cut ->
-                "the store, to record that the run of " + cut.run().slot() + " was cut off";
+                "the store, to record that the run of " + cut.run().slot() + " was aborted";
             case Runs runs ->
                 "the store, to record that the slot at " + runs.run().slot() + " was run";
             default -> "the store, to read which slot was run last";

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slot when it was due
  * @param token the token of the term in which it ran
- * @param finished when the run returned; empty while it runs, and if it never did
+ * @param finished when the run returned; empty while it runs, if it never did, and for a job that repeats no aborted
+ *     run
  */
 public record SlotRecord(Instant slot, long token, Optional<Instant> finished) {
     private static final String NOT_YET = "-";

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param extras the slots that run again on an operator's behalf
  * @param givenUp the last slots that were given up, the latest first
  * @param givenUpCount how often a slot was given up
- * @param waits whether the run in progress waits for its turn
+ * @param waits whether the run in progress waits for a permit
  * @param pieces the position of the run in progress, and the pieces that slots have lost
  */
 public record Unfinished(List<Extra> extras, List<GivenUp> givenUp, long givenUpCount, Wait waits, PieceNotes pieces) {
@@ -21,7 +21,7 @@ public record Unfinished(List<Extra> extras, List<GivenUp> givenUp, long givenUp
     /** The limit of the slots that are kept as given up, and of those that operators have asked to retry. */
     public static final int SLOTS_MAX = 10;
 
-    /** Whether a run waits for its turn at the connection pool, or among the partitions of its instance. */
+    /** Whether a run waits for a permit to use the pool, or among the partitions of its instance. */
     public enum Wait {
         NONE,
         /** The work has not begun, and will not begin until this mark is removed from the store. */

@@ -338,7 +338,7 @@ class JobTransitionsTest {
                             .finish("a")
                             .answerAll(),
                     "Following Reading Taking Planning Noting Waiting Beginning Claiming"
-                            + " Running RecordingEnd RecordingSlot Planning Noting Waiting",
+                            + " Running RecordingEnd Planning Noting Waiting",
                     "Campaign WriteListing noted StartWork returned noted"),
             new Story(
                     "a run that outlasts its term is recorded without one",
@@ -358,7 +358,7 @@ class JobTransitionsTest {
                             .answerAll()
                             .finish("a")
                             .answer("a"),
-                    "Running Outlasting Watching Inheriting Running RecordingEnd RecordingSlot",
+                    "Running Outlasting Watching Inheriting Running RecordingEnd Planning",
                     "Interrupt Release returned"),
             new Story(
                     "a run is interrupted once a successor has begun another",
