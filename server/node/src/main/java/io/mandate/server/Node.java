@@ -31,6 +31,7 @@ import io.mandate.server.metrics.JvmMetrics;
 import io.mandate.server.metrics.ProcessMetrics;
 import io.mandate.server.metrics.RepairHistory;
 import io.mandate.server.migration.Migration;
+import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.host.RaftHost;
@@ -66,6 +67,9 @@ import org.slf4j.LoggerFactory;
  * @apiNote For applications.
  */
 public final class Node implements AutoCloseable {
+    /** A node that needs longer to catch up opens its client port all the same, so that its state can be seen. */
+    private static final long CATCH_UP_SECONDS_MAX = 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final long PUBLISH_RETRY_MILLIS = 200;
 
@@ -108,6 +112,7 @@ public final class Node implements AutoCloseable {
         Refusals refusals = new Refusals(metrics);
         NodeTls tls = new NodeTls(options, parts, metrics);
         List<ClientPort.Address> addresses = tls.openForClients();
+        boolean isRestart = RaftHost.hasData(options.dataDirectory());
         RaftHost host = openHost(tls.openForPeers(), damage);
         parts.add(new RepairHistory(
                 host.storedRepairs(), host::storeRepairs, host.repairs(), InstantSource.system(), metrics));
@@ -148,6 +153,12 @@ public final class Node implements AutoCloseable {
         host.giveUp(options.givenUpMembers());
         ready.thenRun(host::caughtUp);
         host.start(options.initialClusterWait());
+        CompletableFuture.allOf(host.replicas().stream().map(this::published).toArray(CompletableFuture<?>[]::new))
+                .thenRun(api::tellIfFull)
+                .thenRun(() -> ready.complete(null));
+        if (isRestart) {
+            awaitCatchUp(host);
+        }
         ClientPort.Content content = new ClientPort.Content(
                 api.services(),
                 options.jsonGateway(),
@@ -168,14 +179,28 @@ public final class Node implements AutoCloseable {
         parts.add(host::handOver);
         parts.add(scheduler::shutdownNow);
         host.replicas().forEach(replica -> AutoCompactor.start(options.autoCompaction(), replica, scheduler));
-        CompletableFuture.allOf(host.replicas().stream().map(this::published).toArray(CompletableFuture<?>[]::new))
-                .thenRun(api::tellIfFull)
-                .thenRun(() -> ready.complete(null));
         // A failed node closes itself instead of waiting for its owner: a leader without its lease keeper would neither
         // renew nor expire leases, and watches without their hub would stay silent.
         failure.thenRun(() -> new DefaultThreadFactory("node-failed", true)
                 .newThread(parts::close)
                 .start());
+    }
+
+    /**
+     * Keeps the client port closed while this node catches up with a leader. Clients would otherwise send it requests
+     * that wait, although the other nodes can serve them. Without a leader the port opens at once, for the operator.
+     */
+    private void awaitCatchUp(RaftHost host) {
+        CompletableFuture<?>[] leaders = host.otherMembers().stream()
+                .map(member -> host.reportOf(member)
+                        .thenCompose(report -> report.groups().stream().anyMatch(NodeReport.Group::leads)
+                                ? ready
+                                : CompletableFuture.completedFuture(null))
+                        .exceptionally(unreachable -> null))
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.anyOf(CompletableFuture.allOf(leaders), ready, failure, removal)
+                .completeOnTimeout(null, CATCH_UP_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
     }
 
     private List<EtcdApi.Group> groups(List<RaftReplica> replicas) {
@@ -203,8 +228,9 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Starts a node, and returns when the node is listening. The node can serve requests once {@link #ready} has
-     * completed. If this method throws, it has released all threads and ports, and the lock on the data directory.
+     * Starts a node, and returns when the node is listening. After a restart beside a leader, it first catches up for
+     * up to ten seconds. The node can serve requests once {@link #ready} has completed. If this method throws, it has
+     * released all threads and ports, and the lock on the data directory.
      *
      * @throws io.mandate.server.raft.IdentityException if the data directory belongs to another node or cluster, or is
      *     in use

@@ -15,6 +15,7 @@ import io.mandate.server.meter.Histogram;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.meter.Repairs;
 import io.mandate.server.meter.TransportMeters;
+import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.MembershipService;
@@ -307,6 +308,14 @@ public final class RaftHost implements AutoCloseable {
     /** The members of the cluster, and their changes. */
     public MembershipService members() {
         return driver.members();
+    }
+
+    /** The other members, as the log has them. */
+    public List<Long> otherMembers() {
+        return driver.latestMembers().list().stream()
+                .map(ClusterMember::id)
+                .filter(id -> id != options.memberId())
+                .toList();
     }
 
     /** Requests the status report of a member, which may be this node. The future fails after a second. */
