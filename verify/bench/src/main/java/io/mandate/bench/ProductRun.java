@@ -15,6 +15,7 @@ import io.mandate.bench.measurement.IdleMeasurement;
 import io.mandate.bench.measurement.LoopMeasurement;
 import io.mandate.bench.measurement.RenewMeasurement;
 import io.mandate.bench.measurement.ResidentMeasurement;
+import io.mandate.bench.measurement.RollingRestart;
 import io.mandate.bench.measurement.WarmUp;
 import io.mandate.bench.metric.Benchmark;
 import io.mandate.bench.metric.Metrics;
@@ -79,6 +80,9 @@ final class ProductRun {
         }
         if (settings.wants(Benchmark.FAILOVER)) {
             onFreshCluster(List.of(), List.of(new FailoverMeasurement()));
+        }
+        if (settings.wants(Benchmark.ROLLING)) {
+            onFreshCluster(List.of(), List.of(new RollingRestart()));
         }
         if (settings.wants(Benchmark.GROUPS) && product == Product.MANDATE) {
             new GroupsRun(binary, directory, settings, results, progress).run();
@@ -149,7 +153,8 @@ final class ProductRun {
     private void warmUp(Target target, List<Measurement> measurements) throws InterruptedException {
         if (settings.clusterWarmupMillis() > 0 && !measurements.isEmpty()) {
             progress.say(product.title() + ": warm-up");
-            if (measurements.stream().anyMatch(LoopMeasurement.class::isInstance)) {
+            if (measurements.stream()
+                    .anyMatch(each -> each instanceof LoopMeasurement || each instanceof RollingRestart)) {
                 WarmUp.fully(target);
             } else {
                 WarmUp.briefly(target);
@@ -200,7 +205,7 @@ final class ProductRun {
 
     private static List<Measurement> measurementsOf(Benchmark benchmark) {
         return switch (benchmark) {
-            case START, COLD, RSS, FAILOVER, GROUPS -> List.of();
+            case START, COLD, RSS, FAILOVER, ROLLING, GROUPS -> List.of();
             case CAS ->
                 List.of(
                         LoopMeasurement.compareAndSwap(Metrics.CAS_1, 1),

@@ -8,6 +8,7 @@ import io.mandate.verify.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +22,8 @@ import java.util.concurrent.TimeUnit;
  * during a measurement, and the waits for their TTLs overlap.
  */
 final class Leaderless {
+    private static final Duration TTL = Duration.ofSeconds(10);
+
     private static final int BATCH = 18;
     private static final int STARTING_MAX = 3;
 
@@ -58,7 +61,7 @@ final class Leaderless {
     /** One term loads the classes, and creates the library's table. */
     private void warmUp() throws Exception {
         CompletableFuture<Boolean> led = new CompletableFuture<>();
-        try (Host host = library.connect(address, LivingLeader.TTL)) {
+        try (Host host = library.connect(address, TTL)) {
             Host.Candidate candidate = host.campaign("bench-" + UUID.randomUUID(), () -> led.complete(true));
             Await.result(led);
             candidate.close();
@@ -84,7 +87,7 @@ final class Leaderless {
     /** An election that a JVM of its own leads, with a successor in this one. */
     private final class Trial {
         private final String election = "bench-" + UUID.randomUUID();
-        private final Host host = library.connect(address, LivingLeader.TTL);
+        private final Host host = library.connect(address, TTL);
         private final CompletableFuture<Long> succeededNanos = new CompletableFuture<>();
         private final Ending ending;
         private final ServerProcess leader;
@@ -95,7 +98,7 @@ final class Leaderless {
             this.ending = ending;
             this.leader = ServerProcess.start(
                     election,
-                    CandidateProcess.command(library, address, election, LivingLeader.TTL, ending == Ending.CRASH),
+                    CandidateProcess.command(library, address, election, TTL, ending == Ending.CRASH),
                     directory,
                     directory.resolve(election + ".log"));
         }

@@ -24,7 +24,7 @@ final class MandateHost implements Host {
     @Override
     public Candidate campaign(String name, Runnable leads) {
         ElectionBuilder builder = Election.on(store).name(name).ttl(ttl);
-        Election election = (early ? builder.earlyTakeOver(LivingLeader.GRACE) : builder).join();
+        Election election = (early ? builder.earlyTakeOver(Duration.ofMillis(150)) : builder).join();
         CompletableFuture<Leadership> leadership = election.lead();
         leadership.thenRun(leads);
         return () -> {

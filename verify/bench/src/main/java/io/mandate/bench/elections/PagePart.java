@@ -5,16 +5,13 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.mandate.bench.SideBySide;
 import io.mandate.bench.billing.BillingFaults;
-import io.mandate.bench.footprint.Footprint;
 import io.mandate.bench.guards.EnforcementCost;
 import io.mandate.bench.guards.FirstGuardedWrite;
-import io.mandate.bench.guards.SessionGuardCost;
 import io.mandate.bench.guards.ShortTtlCost;
-import io.mandate.bench.guards.WriteCost;
-import io.mandate.bench.jobs.DefaultFailover;
-import io.mandate.bench.jobs.JobCost;
+import io.mandate.bench.jobs.OutboxRates;
 import io.mandate.bench.jobs.PartitionScaling;
 import io.mandate.bench.page.Findings;
+import io.mandate.bench.spring.SpringJobs;
 import io.mandate.fixtures.ExternalTool;
 import io.mandate.fixtures.ServedStore;
 import java.io.IOException;
@@ -100,8 +97,6 @@ final class PagePart {
 
     private void measure(String part) throws Exception {
         switch (part) {
-            case "endurance" ->
-                Endurance.measure(findings, Duration.ofMinutes(Long.getLong("mandate.bench.minutes")), directory);
             case "mandate" -> leaderless(StoreKind.MANDATE, Library.MANDATE, Library.EARLY);
             case "postgresql" ->
                 leaderless(
@@ -111,32 +106,19 @@ final class PagePart {
             case "etcd" -> leaderless(StoreKind.ETCD, Library.JETCD);
             case "first-write" -> FirstGuardedWrite.measure(findings, smoke ? 1 : 10, ShedLockWriter.class, directory);
             case "short-ttl" -> ShortTtlCost.measure(findings, Duration.ofSeconds(smoke ? 4 : 60), directory);
-            case "write-cost" -> WriteCost.measure(findings, smoke ? 2 : 24, directory);
             case "enforcement" -> EnforcementCost.measure(findings, smoke ? 10 : 500);
-            case "session-guard" -> SessionGuardCost.measure(findings, smoke ? 10 : 1_000, directory);
-            case "footprint" -> Footprint.measure(findings, Duration.ofSeconds(smoke ? 6 : 60), directory);
+            case "spring" -> SpringJobs.measure(findings, smoke, directory);
+            case "outbox" -> OutboxRates.measure(findings, smoke, directory);
             case "job-partitions" -> PartitionScaling.measure(findings, smoke, directory);
             case "billing" -> BillingFaults.measure(findings, smoke ? 1 : 3);
-            case "job-defaults" -> DefaultFailover.measure(findings, smoke);
-            case "jobs" -> JobCost.measure(findings, smoke, directory);
-            case "run" -> {
-                for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL, StoreKind.ETCD)) {
-                    Supervisor.measure(findings, store, smoke ? 1 : 5, directory);
-                }
-            }
-            case "resets" -> {
-                for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL)) {
-                    Resets.measure(findings, store, smoke ? 12 : 200, directory);
-                }
-            }
             case "store" ->
                 sideBySide("--benchmarks start,cold,rss,cas,reads,fanout,renew,idle,handover,grant,failover"
                         + " --cluster-warmup 10 --seconds 3 --idle-seconds 10 --kills 2");
+            case "rolling" -> sideBySide("--benchmarks rolling --cluster-warmup 10");
             case "tls" -> sideBySide("--tls --benchmarks cas --cluster-warmup 15 --seconds 3");
             case "groups" ->
                 sideBySide("--only mandate --benchmarks groups --group-counts 1,16 --cluster-warmup 40 --seconds 4"
                         + " --idle-seconds 10 --kills 1");
-            case "growth" -> Growth.measure(findings, smoke ? 10 : 500, smoke ? 1 : 3, directory);
             default -> throw new IllegalArgumentException("no part " + part);
         }
     }

@@ -5,20 +5,18 @@ import com.github.kagkarlsson.scheduler.task.Task;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.google.gson.Gson;
 import com.zaxxer.hikari.HikariDataSource;
+import io.mandate.bench.page.Findings;
 import io.mandate.fixtures.DurablePostgres;
 import io.mandate.outbox.Handler;
 import io.mandate.outbox.Outbox;
 import io.mandate.outbox.Payloads;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -58,37 +56,26 @@ public final class OutboxRates {
                 CREATE INDEX ON scheduled_tasks (last_heartbeat)""");
     }
 
-    public static void main(String[] arguments) throws Exception {
-        try (DurablePostgres postgres = new DurablePostgres(Files.createTempDirectory("outbox"))) {
+    public static void measure(Findings findings, boolean isShort, Path directory) throws Exception {
+        try (DurablePostgres postgres = new DurablePostgres(directory)) {
             OutboxRates bench = new OutboxRates(postgres.address());
-            bench.compare("handlers that return", false);
-            bench.compare("handlers that write in a transaction", true);
-            bench.print("ten times the backlog", bench.outbox(10 * BACKLOG, false, 0));
-            bench.print("beside a million dead and future rows", bench.outbox(BACKLOG, false, 1_000_000));
-            bench.idle();
+            for (int round = -1; round < (isShort ? 1 : ROUNDS); round++) {
+                Findings kept = round < 0 ? new Findings() : findings;
+                for (boolean writes : List.of(false, true)) {
+                    String handlers = writes ? "write in a transaction" : "return";
+                    kept.add("Mandate", handlers, bench.outbox(BACKLOG, writes, 0));
+                    kept.add("db-scheduler", handlers, bench.dbScheduler(writes));
+                }
+            }
+            findings.add(
+                    "Mandate", "messages a second, with ten times the backlog", bench.outbox(10 * BACKLOG, false, 0));
+            findings.add(
+                    "Mandate",
+                    "messages a second, beside a million dead and future rows",
+                    bench.outbox(BACKLOG, false, 1_000_000));
+            bench.idle(findings);
             bench.pool.close();
         }
-    }
-
-    private void print(String what, double rate) {
-        System.gc();
-        long heap = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-        System.out.printf(Locale.ROOT, "%s: %.0f messages a second, %d MB of heap in use%n", what, rate, heap >> 20);
-    }
-
-    private void compare(String what, boolean writes) throws Exception {
-        List<Double> ours = new ArrayList<>();
-        List<Double> theirs = new ArrayList<>();
-        for (int round = 0; round <= ROUNDS; round++) {
-            ours.add(outbox(BACKLOG, writes, 0));
-            theirs.add(dbScheduler(writes));
-        }
-        print(what + ", the outbox", median(ours));
-        print(what + ", db-scheduler", median(theirs));
-    }
-
-    private static double median(List<Double> withWarmUp) {
-        return withWarmUp.stream().skip(1).sorted().toList().get((withWarmUp.size() - 1) / 2);
     }
 
     private Outbox open(DataSource source, Handler.Work<Mail> work) {
@@ -183,7 +170,7 @@ public final class OutboxRates {
         return rate;
     }
 
-    private void idle() throws Exception {
+    private void idle(Findings findings) throws Exception {
         BlockingQueue<Long> calls = new LinkedBlockingQueue<>();
         AtomicInteger borrowings = new AtomicInteger();
         DataSource counted = new DelegatingDataSource(pool) {
@@ -195,7 +182,6 @@ public final class OutboxRates {
         };
         try (Outbox outbox = open(counted, (_, _) -> calls.add(System.nanoTime()))) {
             outbox.start();
-            List<Long> micros = new ArrayList<>();
             for (int round = 0; round < 20; round++) {
                 Thread.sleep(300);
                 try (Connection transaction = pool.getConnection()) {
@@ -204,16 +190,12 @@ public final class OutboxRates {
                     transaction.commit();
                 }
                 long committed = System.nanoTime();
-                micros.add((calls.take() - committed) / 1_000);
+                findings.add("Mandate", "ms from a commit to its call, when idle", (calls.take() - committed) / 1e6);
             }
             Thread.sleep(3_000);
             borrowings.set(0);
             Thread.sleep(10_000);
-            System.out.printf(
-                    Locale.ROOT,
-                    "idle: at most %.1f ms from a commit to its call, %d polls in 10 s%n",
-                    Collections.max(micros) / 1e3,
-                    borrowings.get());
+            findings.add("Mandate", "polls a second, when idle", borrowings.get() / 10.0);
         }
     }
 

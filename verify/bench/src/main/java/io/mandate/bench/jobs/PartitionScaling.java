@@ -91,7 +91,12 @@ public final class PartitionScaling implements AutoCloseable {
         for (int count : counts) {
             String database = create("idle_" + count);
             execute("ALTER DATABASE " + database + " SET log_statement = 'all'");
-            start(database, IDLE_INSTANCES, count, Schedule.fixedRate(Plan.RARELY), (partition, pieces, slot) -> {});
+            start(
+                    database,
+                    IDLE_INSTANCES,
+                    count,
+                    Schedule.fixedRate(Duration.ofDays(1)),
+                    (partition, pieces, slot) -> {});
         }
         Thread.sleep(time.toMillis() / 2);
         List<Long> before = List.of(log.of("idle_16"), log.of("idle_256"));

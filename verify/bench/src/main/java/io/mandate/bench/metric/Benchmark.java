@@ -34,6 +34,8 @@ public enum Benchmark {
     GRANT,
     /** From the kill of the leader to a successful write. Uses a cluster of its own. */
     FAILOVER,
+    /** Writes while one node after the other is restarted. Uses a cluster of its own. */
+    ROLLING,
     /** Mandate with 1, 4, 16 and 64 groups, each on a cluster of its own. */
     GROUPS;
 

@@ -26,6 +26,13 @@ public final class Metrics {
     public static final Metric START = metric(Benchmark.START, "start", "spawn to first put", "s");
     public static final Metric FAILOVER = metric(Benchmark.FAILOVER, "leader killed", "until a write succeeds", "ms");
     public static final Metric FAILOVER_WORST = metric(Benchmark.FAILOVER, "leader killed", "worst of a round", "ms");
+    public static final List<Metric> ROLLING = List.of(
+            metric(Benchmark.ROLLING, "rolling restart", "writes before it", "/s"),
+            metric(Benchmark.ROLLING, "rolling restart", "writes during it", "/s"),
+            metric(Benchmark.ROLLING, "rolling restart", "writes in its worst second", "/s"),
+            metric(Benchmark.ROLLING, "rolling restart", "p99 during it", "ms"),
+            metric(Benchmark.ROLLING, "rolling restart", "slowest write", "ms"),
+            metric(Benchmark.ROLLING, "rolling restart", "failed requests", ""));
     public static final Metric IDLE_CPU = metric(Benchmark.IDLE, "idle", "CPU per node, of one core", "%");
     public static final Metric RSS_STARTED = metric(Benchmark.RSS, "just started", "resident, mean node", "MB");
     public static final Metric RSS_WRITTEN = metric(Benchmark.RSS, "after equal writes", "resident, mean node", "MB");

@@ -1,7 +1,6 @@
 package io.mandate.bench.page;
 
 import static io.mandate.bench.page.Cells.bounded;
-import static io.mandate.bench.page.Cells.compared;
 import static io.mandate.bench.page.Cells.paired;
 import static io.mandate.bench.page.Cells.spread;
 import static io.mandate.verify.report.Series.show;
@@ -38,21 +37,6 @@ final class GuardSections {
         return new Section(table);
     }
 
-    static Section writeCost(Findings found) {
-        Table table = new Table("database", "write", "young JVM", "warm JVM", "ratio");
-        for (String server : List.of("PostgreSQL", "PostgreSQL without fsync", "MariaDB")) {
-            for (String kind : List.of("update", "once", "enter")) {
-                String subject = server + ", " + kind;
-                table.row(
-                        server,
-                        "`" + kind + "`",
-                        compared(found.series(subject, "young"), found.series(subject, "warm"), "ms"));
-            }
-        }
-        return new Section(table);
-    }
-
-    /** Shows only differences, because the time of a write without enforcement is in {@link #writeCost}. */
     static Section enforcement(Findings found) {
         Table table = new Table("write", "added time", "ratio");
         for (String kind : List.of("update", "once", "100 rows", "1 row, partitioned", "100 rows, partitioned")) {
@@ -63,22 +47,6 @@ final class GuardSections {
                     paired(plain, enforced, (without, with) -> with - without, "ms"),
                     paired(plain, enforced, (without, with) -> with / without, ""));
         }
-        return new Section(table);
-    }
-
-    static Section sessionGuard(Findings found) {
-        Table table = new Table("what is timed", "without the guard", "with it", "ratio");
-        for (String server : List.of("PostgreSQL", "PostgreSQL without fsync", "MySQL", "MariaDB")) {
-            table.row(
-                    "a job's transaction on " + server,
-                    compared(found.series(server, "plain"), found.series(server, "guarded"), "ms"));
-        }
-        Series alone = found.series("request", "alone");
-        table.row(
-                "a request's `getConnection` and `close`", compared(found.series("request", "unwatched"), alone, "µs"));
-        table.row(
-                "the same through the proxy, without and with a running job",
-                compared(alone, found.series("request", "beside a job"), "µs"));
         return new Section(table);
     }
 

@@ -1,5 +1,6 @@
 package io.mandate.bench.page;
 
+import static io.mandate.bench.page.Cells.compared;
 import static io.mandate.bench.page.Cells.spread;
 import static io.mandate.bench.page.Cells.tenths;
 
@@ -7,44 +8,26 @@ import io.mandate.verify.report.Series;
 import io.mandate.verify.report.Table;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** The sections of the page on scheduled jobs. */
 final class JobSections {
-    private static final List<String> LIBRARIES = List.of("db-scheduler", "ShedLock", "Mandate");
+    private static final List<String> OUTBOX_ALONE = List.of(
+            "messages a second, with ten times the backlog",
+            "messages a second, beside a million dead and future rows",
+            "ms from a commit to its call, when idle",
+            "polls a second, when idle");
 
-    private final Findings found;
-    private final Table table = new Table("what is measured", "jobs", "instances", LIBRARIES.stream());
+    private JobSections() {}
 
-    private JobSections(Findings found) {
-        this.found = found;
-    }
-
-    static Section besidePeers(Findings found) {
-        JobSections section = new JobSections(found);
-        section.rows("idle leader: ms of CPU time a second", "leader", Cells::tenths);
-        section.warmRow("leader");
-        section.rows("idle follower: ms of CPU time a second", "follower", Cells::tenths);
-        section.rows("idle instances: statements a second", "idle statements", Cells::tenths);
-        section.rows("empty run: statements", "run statements", Cells::tenths);
-        section.rows("empty run: ms of CPU time", "run", Cells::tenths);
-        section.warmRow("run");
-        section.rows("kill in a run: ms until a commit", "kill", kills -> spread(kills, ""));
-        Series bare = found.series("a bare pool", "idle");
-        if (!bare.values().isEmpty()) {
-            found.note("A JVM that has only a pool takes " + tenths(bare) + " ms of CPU time a second.");
+    static Section outbox(Findings found) {
+        Table table = new Table("what is measured", "db-scheduler", "Mandate", "ratio");
+        for (String handlers : List.of("return", "write in a transaction")) {
+            table.row(
+                    "messages a second, if the handlers " + handlers,
+                    compared(found.series("db-scheduler", handlers), found.series("Mandate", handlers), ""));
         }
-        return new Section(section.table);
-    }
-
-    static Section defaultFailover(Findings found) {
-        Table table = new Table("library", "seconds from the kill until a commit");
-        for (String library : List.of("db-scheduler", "Mandate")) {
-            List<Double> seconds = found.series(library + ", 10, 3", "kill").values().stream()
-                    .map(millis -> millis / 1_000)
-                    .toList();
-            table.row(library, spread(new Series(seconds), ""));
+        for (String what : OUTBOX_ALONE) {
+            table.row(what, "", spread(found.series("Mandate", what), ""), "");
         }
         return new Section(table);
     }
@@ -85,23 +68,5 @@ final class JobSections {
                     + " and " + tenths(found.series("256 partitions", "idle statements")) + " with 256.");
         }
         return new Section(table);
-    }
-
-    private void warmRow(String quantity) {
-        table.row(
-                "the same in warm JVMs",
-                10,
-                3,
-                LIBRARIES.stream().map(library -> tenths(found.series(library + ", 10, 3, warm", quantity))));
-    }
-
-    private void rows(String label, String quantity, Function<Series, String> cell) {
-        for (int jobs : List.of(10, 300)) {
-            for (int instances : List.of(3, 30)) {
-                Stream<String> cells = LIBRARIES.stream()
-                        .map(library -> cell.apply(found.series(library + ", " + jobs + ", " + instances, quantity)));
-                table.row(jobs == 10 && instances == 3 ? label : "", jobs, instances, cells);
-            }
-        }
     }
 }

@@ -38,27 +38,21 @@ final class Page {
 
     private void write() throws IOException {
         Files.createDirectories(docs.resolve("images"));
+        fill("spring", SpringSection::of);
+        fill("outbox", JobSections::outbox);
         fill("first-write", GuardSections::firstWrite);
         fill("short-ttl", ElectionSections::shortTtl);
         fill(
                 "leaderless",
                 ElectionSections::leaderless,
                 List.of("mandate", "postgresql", "zookeeper", "kubernetes", "etcd"));
-        fill("write-cost", GuardSections::writeCost);
         fill("enforcement", GuardSections::enforcement);
-        fill("session-guard", GuardSections::sessionGuard);
-        fill("footprint", ElectionSections::footprint);
-        fill("jobs", JobSections::besidePeers);
-        fill("job-defaults", JobSections::defaultFailover);
         fill("billing", JobSections::billing);
         fill("job-partitions", JobSections::partitions);
-        fill("run", ElectionSections::supervisor);
-        fill("resets", ElectionSections::resets);
-        fill("endurance", ElectionSections::endurance);
         fill("store", StoreSections::besideEtcd);
+        fill("rolling", StoreSections::rollingRestart);
         fill("tls", StoreSections::tls);
         fill("groups", StoreSections::groups);
-        fill("growth", StoreSections::growth);
         places.put("runs", wrap(runs.summary(), ""));
         Files.writeString(docs.resolve("performance.md"), template.fill(places));
         runs.write();

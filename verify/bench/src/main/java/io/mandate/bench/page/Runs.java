@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,34 +58,12 @@ final class Runs {
         Optional.ofNullable(earlier.get(part)).ifPresent(rows::add);
     }
 
-    /**
-     * One sentence for each pair of commit and machine. All but the largest group of parts are listed by name. If all
-     * ran on one machine, it is named once.
-     */
+    /** Names each machine once. */
     String summary() {
-        List<String> machines =
-                rows.stream().map(row -> cell(row, "machine")).distinct().toList();
-        Map<String, List<String>> partsByOrigin = new LinkedHashMap<>();
-        for (List<String> row : rows) {
-            String origin = "at commit " + cell(row, "commit")
-                    + (machines.size() == 1 ? "" : " on this machine: " + cell(row, "machine"));
-            partsByOrigin.computeIfAbsent(origin, first -> new ArrayList<>()).add("`" + cell(row, "part") + "`");
-        }
-        List<Map.Entry<String, List<String>>> groups = new ArrayList<>(partsByOrigin.entrySet());
-        groups.sort((one, other) -> other.getValue().size() - one.getValue().size());
-        List<String> sentences = new ArrayList<>();
-        for (Map.Entry<String, List<String>> group : groups) {
-            List<String> parts = group.getValue();
-            String subject = String.join(", ", parts);
-            if (sentences.isEmpty() && parts.size() > 1) {
-                subject = (groups.size() == 1 ? "All " : parts.size() + " of the ") + rows.size() + " parts";
-            }
-            sentences.add(subject + " ran " + group.getKey() + ".");
-        }
-        if (machines.size() == 1) {
-            sentences.add("The machine: " + machines.getFirst() + ".");
-        }
-        return String.join(" ", sentences);
+        return rows.stream()
+                .map(row -> cell(row, "machine") + ".")
+                .distinct()
+                .collect(Collectors.joining(" Other tables are from this machine: "));
     }
 
     private static String cell(List<String> row, String column) {

@@ -56,6 +56,17 @@ final class StoreSections {
         return new Section(table, plot);
     }
 
+    static Section rollingRestart(Findings found) {
+        Table table = new Table("benchmark", found.fact("etcd").orElse("etcd"), "Mandate");
+        for (Metric metric : Metrics.ROLLING) {
+            table.row(
+                    metric.quantity(),
+                    Stream.of("etcd", "mandate")
+                            .map(side -> Cells.spread(found.series(side, metric.id()), metric.unit())));
+        }
+        return new Section(table);
+    }
+
     static Section tls(Findings found) {
         Table table = new Table("benchmark", found.fact("etcd").orElse("etcd"), "Mandate", "ratio");
         for (Line line : WRITES) {
@@ -89,19 +100,5 @@ final class StoreSections {
                 new Line("threads of a node", groups.threads()),
                 new Line("start of three nodes, until each group takes a write", groups.start()),
                 new Line("a leader killed, until each group takes a write", groups.recovery()));
-    }
-
-    static Section growth(Findings found) {
-        Table table = new Table("what grows", "n", "time for n", "time for 10 n", "ratio");
-        Plot plot = new Plot("Milliseconds at one size and at ten times that: each round, and the median", List.of());
-        for (String what : List.of("elections", "partitions", "keys", "watchers")) {
-            double size = found.series(what, "size").median();
-            Series few = found.series(what, "few");
-            Series many = found.series(what, "many");
-            table.row(what, show(size, ""), compared(few, many, "ms"));
-            plot.add(show(size, what), few, show(few.median(), "ms"), false);
-            plot.add(show(10 * size, what), many, show(many.median(), "ms"), true);
-        }
-        return new Section(table, plot);
     }
 }

@@ -37,28 +37,25 @@ class PageTest {
         etcd.add("jetcd on etcd", Ending.KILL.title, 400);
         etcd.write(directory.resolve("etcd.json"));
         Findings cost = measured("bbbbbbbb", "large");
-        cost.add("MariaDB, once", "young", 1.0);
-        cost.add("MariaDB, once", "warm", 1.05);
-        cost.write(directory.resolve("write-cost.json"));
+        cost.add("Mandate", "return", 900);
+        cost.add("db-scheduler", "return", 300);
+        cost.write(directory.resolve("outbox.json"));
         Page.main(directory.toString(), directory.toString());
         String fromAll = Files.readString(page);
         Path runs = directory.resolve("performance-runs.tsv");
         String allRuns = Files.readString(runs);
         Files.delete(runs);
         Files.delete(page);
-        Files.delete(directory.resolve("write-cost.json"));
+        Files.delete(directory.resolve("outbox.json"));
         Page.main(directory.toString(), directory.toString());
 
         Files.delete(directory.resolve("etcd.json"));
-        cost.write(directory.resolve("write-cost.json"));
+        cost.write(directory.resolve("outbox.json"));
         Page.main(directory.toString(), directory.toString());
 
         assertThat(Files.readString(page))
                 .isEqualTo(fromAll)
-                .contains(
-                        "| 400 ms |",
-                        "| MariaDB | `once` | 1 ms | 1.05 ms | 1.05 |",
-                        "`write-cost` ran at commit bbbbbbbb on this machine: large.");
+                .contains("| 400 ms |", "| 900", "small. Other tables are from this machine: large.");
         assertThat(directory.resolve("images/performance-leaderless.svg")).exists();
         assertThat(runs).hasContent(allRuns);
     }
@@ -69,13 +66,12 @@ class PageTest {
         etcd.add("jetcd on etcd", Ending.KILL.title, 400);
         etcd.write(directory.resolve("etcd.json"));
         Findings cost = measured("bbbbbbbb", "small");
-        cost.add("MariaDB, once", "young", 1.0);
-        cost.write(directory.resolve("write-cost.json"));
+        cost.add("Mandate", "return", 900);
+        cost.write(directory.resolve("outbox.json"));
 
         Page.main(directory.toString(), directory.toString());
 
-        assertThat(Files.readString(directory.resolve("performance.md")))
-                .contains("`etcd` ran at commit aaaaaaaa. `write-cost` ran at commit bbbbbbbb. The machine: small.");
+        assertThat(Files.readString(directory.resolve("performance.md"))).containsOnlyOnce("small.");
     }
 
     @Test
@@ -91,7 +87,7 @@ class PageTest {
         Page.main(directory.toString(), directory.toString());
 
         assertThat(Files.readString(directory.resolve("performance.md")))
-                .contains(": throughput | 0.90 (0.25–1.50) |", "All 2 parts ran at commit aaaaaaaa")
+                .contains(": throughput | 0.90 (0.25–1.50) |")
                 .doesNotContain("2,000/s");
     }
 
