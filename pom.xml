@@ -15,7 +15,7 @@
   <packaging>pom</packaging>
   <name>Mandate</name>
   <description>
-    Leader election that cannot corrupt your data, for the JVM and for everyone who speaks etcd v3.
+    Leader election in which a replaced leader cannot write, for the JVM and for everyone who speaks etcd v3.
   </description>
 
   <modules>
@@ -83,6 +83,7 @@
     <module>examples/spring-boot</module>
     <module>examples/spring-boot-3</module>
     <module>examples/tenants</module>
+    <module>examples/recipes</module>
     <module>examples</module>
   </modules>
 

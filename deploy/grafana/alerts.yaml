@@ -46,7 +46,7 @@ groups:
           or max by (job, election, name) (max_over_time(mandate_client_job_failed_slots[5m])) > 0
         annotations:
           summary: >-
-            A run of job {{ $labels.name }} has failed, timed out or was cut off. Fix the cause that the console shows.
+            A run of job {{ $labels.name }} has failed, timed out or was aborted. Fix the cause that the console shows.
             If the slot was given up, retry it if the job is guarded, or dismiss it to leave its work undone.
       - alert: MandateJobHasLostPieces
         expr: max by (job, election, name) (max_over_time(mandate_client_job_pieces_undismissed[5m])) > 0

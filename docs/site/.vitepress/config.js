@@ -13,7 +13,7 @@ const writtenPages = filesIn(PAGES)
 
 export default defineConfig({
     title: 'Mandate',
-    description: 'Leader election that cannot corrupt your data, for the JVM and for every client that speaks etcd v3.',
+    description: 'Leader election in which a replaced leader cannot write, for the JVM and for every client that speaks etcd v3.',
     base: BASE,
     srcDir: PAGES,
     outDir: HTML,
@@ -34,7 +34,7 @@ export default defineConfig({
         search: { provider: 'local', options: { detailedView: true } },
         outline: [2, 3],
         nav: [
-            { text: 'Library', link: '/docs/library/existing-jobs', activeMatch: '/docs/library/' },
+            { text: 'Library', link: '/docs/library/session-guarded-jobs', activeMatch: '/docs/library/' },
             { text: 'Server', link: '/docs/server/install', activeMatch: '/docs/server/' },
             { text: 'Verification', link: '/docs/verification' },
             { text: 'Performance', link: '/docs/performance' },

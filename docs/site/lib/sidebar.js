@@ -7,13 +7,15 @@ const SECTIONS = [
         text: 'Run a job',
         paths: [
             'README.md',
+            'docs/README.md',
             ...start('spring-job'),
-            ...library('choosing', 'existing-jobs', 'guarded-jobs', 'outbox', 'schedules', 'spring/boot', 'other-frameworks'),
+            ...library('concepts', 'session-guarded-jobs', 'exactly-once-jobs', 'outbox', 'testing'),
         ],
     },
+    { text: 'Recipes', paths: library('recipes/', 'other-frameworks') },
     {
         text: 'Go to production',
-        paths: [...library('setups', 'take-over', 'metrics', 'moving'), 'docs/reference/library-events', 'CHANGELOG'],
+        paths: [...library('operating', 'setups', 'take-over', 'metrics', 'moving'), 'CHANGELOG'],
     },
     { text: 'Choose a store', paths: library('stores/index', 'stores/jdbc', 'stores/'), shut: true },
     {
@@ -21,7 +23,7 @@ const SECTIONS = [
         paths: [
             ...library('why-a-leader'),
             ...start('two-processes'),
-            ...library('elections', 'spring/methods', 'partitions', 'run', 'testing', ''),
+            ...library('elections', 'spring/methods', 'partitions', 'run', ''),
         ],
     },
     { text: 'Guard other writes', paths: library('guards/index', 'guards/jdbc', 'spring/guards', 'guards/', 'guards/custom') },
@@ -33,7 +35,7 @@ const SECTIONS = [
             ...server('install', 'configuration', 'members', 'security', 'backup', 'upgrades', ''),
         ],
     },
-    { text: 'Reference', paths: ['docs/reference/', 'docs/'] },
+    { text: 'Reference', paths: [...library('spring/boot'), 'docs/reference/', 'docs/'] },
     { text: 'Internals', paths: ['ARCHITECTURE.md', ...internals('elections', 'jobs', 'raft', '')], shut: true },
     { text: 'Project', paths: ['', ...library('extending')], shut: true },
 ]

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 /** The {@code mandate} command. */
 @Command(
         name = "mandate",
-        description = "Leader election that cannot corrupt your data, on a store that speaks etcd v3.",
+        description = "Leader election in which a replaced leader cannot write, on a store that speaks etcd v3.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         footer = {

@@ -59,7 +59,7 @@ final class JobRemarks {
                             .orElse(""));
         }
         if (run.waits()) {
-            facts.add("waits for its turn");
+            facts.add("waits for a permit");
         }
         if (run.piecesDone() > 0 || run.pieceBegan().isPresent()) {
             facts.add("has done " + pieces(run.piecesDone()));

@@ -40,7 +40,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "jobs",
         description =
-                "Print the jobs of an election with their last runs and next slots, or steer one on all instances.",
+                "Print the jobs of an election with their last runs and next slots, or manage one on all instances.",
         footer = {
             "",
             "Times are from the leaders' own clocks. Exit code 1 if there is no job, or none of that name.",

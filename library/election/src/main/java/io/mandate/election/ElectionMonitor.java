@@ -84,7 +84,7 @@ public interface ElectionMonitor {
 
     /**
      * Called when a run has ended on a candidate of this runtime, and when a leader of this runtime finds that a run of
-     * an earlier term was cut off.
+     * an earlier term was aborted.
      */
     default void runEnded(Job job, JobRun run) {}
 

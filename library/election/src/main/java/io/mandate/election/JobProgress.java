@@ -35,7 +35,7 @@ public record JobProgress(
      * seconds, and then at most every ten seconds.
      *
      * @param name the name of the job or partition
-     * @param waits whether the run waits for its turn at the pool, or among the partitions of its instance
+     * @param waits whether the run waits for a permit at the pool, or among the partitions of its instance
      * @param piecesDone how many pieces the run has finished or skipped
      * @param piece the name of the piece that the run is in; empty if it is in none, or if the job
      *     {@linkplain ScheduleBuilder#failureMessagesKept keeps no messages}
@@ -59,7 +59,7 @@ public record JobProgress(
 
     /**
      * The pieces of one slot that run {@linkplain io.mandate.election.job.Pieces#atMostOnce at most once}, and whose
-     * work has thrown or was cut off. The run's failure names the first of them, and the log names all.
+     * work has thrown or was aborted. The run's failure names the first of them, and the log names all.
      */
     public record Lost(Instant slot, int pieces) {}
 

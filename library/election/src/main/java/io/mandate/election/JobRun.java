@@ -11,9 +11,9 @@ import java.util.Optional;
  * @param requested whether {@link Jobs#runNow} caused the run
  * @param attempt the number of the attempt, which is 1 for the first run of a slot
  * @param candidate the candidate that ran the work; empty if unknown
- * @param began when the work began; for a run that is in progress or was cut off, when the leader began to claim the
+ * @param began when the work began; for a run that is in progress or was aborted, when the leader began to claim the
  *     slot
- * @param ended when the work returned; empty if the run is in progress or was cut off
+ * @param ended when the work returned; empty if the run is in progress or was aborted
  * @param result how the run ended
  * @param failure the class of the exception that the work threw and, {@linkplain ScheduleBuilder#failureMessagesKept
  *     for a time}, the beginning of its message; empty if the work threw nothing. For a successful run, it says how
@@ -32,7 +32,7 @@ public record JobRun(
     /** The outcome of a run. */
     public enum Result {
         /**
-         * The end of the run is not recorded yet. If its leader has died, the next leader records the run as cut off.
+         * The end of the run is not recorded yet. If its leader has died, the next leader records the run as aborted.
          */
         RUNNING,
         /** The work returned normally, even if it ignored an interruption. */

@@ -188,7 +188,7 @@ public final class Jobs {
     /**
      * Pauses a job: its slots are skipped from now on, whichever candidate leads. After the future has completed, no
      * further run begins, except by {@link #runNow} and {@link #retry}. A run that is in progress continues, even if it
-     * still waits for its turn.
+     * still waits for a permit.
      */
     public CompletableFuture<JobStatus> pause(String job) {
         return admin.pause(job);

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * store is retried as long as the term lasts, and the candidate campaigns again when its term has ended.
  *
  * <p>The store keeps the last slot, and the leader claims each slot by compare-and-set before the work runs, so only
- * one leader begins the work of a slot. A later leader repeats a slot only if the run was cut off and you chose
+ * one leader begins the work of a slot. A later leader repeats a slot only if the run was aborted and you chose
  * {@link MissedRuns#CATCH_UP} or {@link MissedRuns#LATEST}, or if the run failed and you chose
  * {@link FailedRuns#RETRY}. A slot that does not run is logged, and reported to the {@link ElectionMonitor}.
  * {@link Jobs} reads and controls the job for all candidates.

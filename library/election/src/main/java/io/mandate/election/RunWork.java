@@ -12,7 +12,7 @@ public interface RunWork {
      * the time limit or the drain timeout has passed.
      *
      * <p>A slot may run more than once: with {@link MissedRuns#CATCH_UP} or {@link MissedRuns#LATEST} if its run was
-     * cut off, and with {@link FailedRuns#RETRY} if its run failed. Pass {@link Run#operationId} to a guard's
+     * aborted, and with {@link FailedRuns#RETRY} if its run failed. Pass {@link Run#operationId} to a guard's
      * {@code once}, so that a repeated run changes nothing.
      *
      * @throws Exception if the run fails. The exception is logged and handled by the {@link FailedRuns} policy; it ends

@@ -122,7 +122,7 @@ public final class ScheduleBuilder {
     /**
      * Sets the maximum number of runs of one slot, on all candidates together and including the first run. The number
      * must be at least 1; by default only the policies limit it. It bounds the retries of {@link FailedRuns#RETRY}, and
-     * also the repetitions of a run that was cut off. A run that stops between two
+     * also the repetitions of a run that was aborted. A run that stops between two
      * {@linkplain io.mandate.election.job.Pieces pieces} for a hand-over does not count, so its work is called again.
      */
     public ScheduleBuilder attemptsMax(int attempts) {

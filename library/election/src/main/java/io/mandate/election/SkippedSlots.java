@@ -21,7 +21,7 @@ public record SkippedSlots(Instant first, Instant last, long count, Reason reaso
         OVERRUN,
         /** The job was {@linkplain Jobs#pause paused}. */
         PAUSED,
-        /** The run of this slot was cut off, and is not repeated. */
+        /** The run of this slot was aborted, and is not repeated. */
         CUT_OFF
     }
 }

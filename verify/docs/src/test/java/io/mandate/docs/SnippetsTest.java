@@ -11,7 +11,11 @@ import org.junit.jupiter.api.Test;
 class SnippetsTest {
     @Test
     void everySnippetCompilesWithTheImportsOnItsPage() throws IOException {
-        assertThat(Snippets.faultsOf(Project.MANUAL))
+        List<Page> pages = Project.MANUAL.stream()
+                .filter(page -> !page.path().startsWith(RecipesTest.PAGES))
+                .toList();
+
+        assertThat(Snippets.faultsOf(pages))
                 .as("the class comment of Snippets says what a snippet may assume")
                 .isEmpty();
     }

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 
 /**
  * The back end of a web console that runs outside a Mandate node. It returns JSON views of a store's elections,
- * partitions and jobs, and steers jobs. Methods block, and report errors as a {@link Refusal}. Thread-safe.
+ * partitions and jobs, and manages jobs. Methods block, and report errors as a {@link Refusal}. Thread-safe.
  *
  * @apiNote For integrations.
  */
@@ -41,7 +41,7 @@ public final class StoreConsole implements AutoCloseable {
     /** The maximum number of concurrent job actions, each of which opens a connection to the store. */
     private static final int ACTIONS_MAX = 2;
 
-    private record Everybody(boolean steers) implements Viewer {
+    private record Everybody(boolean manages) implements Viewer {
         @Override
         public boolean mayReadPrefix(String prefix) {
             return true;
@@ -54,7 +54,7 @@ public final class StoreConsole implements AutoCloseable {
 
         @Override
         public boolean maySteer(StoredKey record) {
-            return steers;
+            return manages;
         }
     }
 
@@ -122,11 +122,11 @@ public final class StoreConsole implements AutoCloseable {
     }
 
     /**
-     * Steers a job as {@link JobView#steer} does. The request is refused unless actions are allowed and the console
+     * Manages a job as {@link JobView#steer} does. The request is refused unless actions are allowed and the console
      * shows the job's election.
      */
     public void steer(int group, String election, String job, String action) {
-        if (!viewer.steers) {
+        if (!viewer.manages) {
             throw new Refusal(Refusal.FORBIDDEN, "this console only reads: start it with --allow-actions and a token");
         }
         List<String> shown = names.get();

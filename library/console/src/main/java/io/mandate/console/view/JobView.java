@@ -24,7 +24,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Builds the console's view of scheduled jobs, and executes the user's requests to steer a job.
+ * Builds the console's view of scheduled jobs, and executes the user's requests to manage a job.
  *
  * @apiNote For integrations.
  */

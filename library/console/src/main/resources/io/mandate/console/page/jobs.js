@@ -16,7 +16,7 @@ const on = ({ candidate }) => candidate && element('span', {}, 'on ', literal(ca
 
 function runningWord(job) {
   if (isSlow(job)) return bad('slow');
-  if (onlyWaits(job)) return 'waits for its turn';
+  if (onlyWaits(job)) return 'waits for a permit';
   return isHealthy(job) ? good('running') : 'running';
 }
 
@@ -30,7 +30,7 @@ function state(job) {
   }
   if (running) {
     const isCutOff = running.result === 'CUT_OFF';
-    return withNote(bad(isCutOff ? 'cut off' : 'unconfirmed'),
+    return withNote(bad(isCutOff ? 'aborted' : 'unconfirmed'),
       element('span', {}, 'began ', time(running.began_millis)), on(running), paused && 'paused',
       isCutOff && isOverdue && bad('overdue'), ...undone);
   }

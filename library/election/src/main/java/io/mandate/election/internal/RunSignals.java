@@ -46,7 +46,7 @@ public abstract class RunSignals {
     }
 
     /**
-     * Reports that the run begins to wait for its turn at the connection pool. The wait counts towards no time limit.
+     * Reports that the run begins to wait for a permit to use the pool. The wait counts towards no time limit.
      *
      * @param beforeWork whether none of the job's work has run. If the run ends while it waits, the run then does not
      *     count as an attempt

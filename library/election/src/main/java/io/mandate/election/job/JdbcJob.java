@@ -134,7 +134,7 @@ public final class JdbcJob {
 
     /**
      * Starts a job whose writes commit once for each slot, and creates the guard's tables if they are missing. Runs
-     * that were missed or cut off are {@linkplain MissedRuns#CATCH_UP made up for}, and failed runs are
+     * that were missed or aborted are {@linkplain MissedRuns#CATCH_UP made up for}, and failed runs are
      * {@linkplain FailedRuns#RETRY retried}.
      *
      * @param name the {@linkplain io.mandate.election.ScheduleBuilder#name name} of the job, which no other

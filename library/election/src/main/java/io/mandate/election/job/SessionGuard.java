@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While its leader leads, the job gets no transaction, no retry and no refusal. Once a later term of the election
  * has used a database under this guard, the job can commit nothing there. Its open sessions are ended, and further
- * connections fail with an {@link SQLException} of the SQLState {@code MN001}. A run that is cut off stays half done;
+ * connections fail with an {@link SQLException} of the SQLState {@code MN001}. A run that is aborted stays half done;
  * for work that must count exactly once, use {@link JdbcJob}.
  *
  * <p>The guard covers the connections that the job borrows from any {@linkplain JdbcJob#watch watched} data source,
@@ -51,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  * another minute if its term has ended. While a run is open, it covers the common fork-join pool on the data sources
  * that were named in {@link #on}, or on all if none was. It marks their sessions, so it needs PostgreSQL, MySQL,
  * MariaDB or H2 with one primary, and no proxy that shares sessions among clients. Each database or schema gets the
- * guard's tables at its first use. Where the login cannot use those tables, the job can only read. This class is
- * immutable and thread-safe.
+ * guard's tables at its first use. Where the database user cannot use those tables, the job can only read. This class
+ * is immutable and thread-safe.
  *
  * @apiNote For applications with jobs.
  */
@@ -85,8 +85,8 @@ public final class SessionGuard {
      * Returns a guard with the default settings, after it has checked that these data sources can be guarded. A data
      * source that does not answer now, or is not named here, is checked when a job first uses it.
      *
-     * <p>Name all data sources that have the same URL and different logins, the one that writes first. That one then
-     * passes the fence before the job reads through a login that cannot.
+     * <p>Name all data sources that have the same URL and different users, the one that writes first. That one then
+     * passes the fence before the job reads as a user who cannot.
      *
      * @throws GuardException with the reason and the remedies, if one of them cannot be guarded. Its cause has the
      *     SQLState {@code 0A000} if the guard's statements fail on a connection that works
@@ -133,7 +133,7 @@ public final class SessionGuard {
 
     /**
      * As {@link #requireTables}, for a data source that jobs may never use. It creates no table, and throws only for a
-     * login that writes and cannot create them.
+     * user who writes and cannot create them.
      */
     public void requireTablesIfWritten(WatchedDataSource dataSource) {
         requireTables(dataSource, false);
@@ -224,9 +224,9 @@ public final class SessionGuard {
     }
 
     /**
-     * Runs work on this thread under this guard. Tasks that the work {@linkplain #handOver hands over} stay guarded
-     * after it has returned. Calls may be nested, and the work is then guarded under each of the terms. Within a run of
-     * a {@link JdbcJob}, which has its own fence, the work is just called.
+     * Runs work on this thread under this guard. Tasks that the work {@linkplain #handOver wraps} stay guarded after it
+     * has returned. Calls may be nested, and the work is then guarded under each of the terms. Within a run of a
+     * {@link JdbcJob}, which has its own fence, the work is just called.
      */
     public <T extends @Nullable Object> T call(Term term, Callable<T> work) throws Exception {
         try (var _ = enter(term)) {
@@ -309,7 +309,7 @@ public final class SessionGuard {
     }
 
     /**
-     * Returns an executor that {@linkplain #handOver(Callable) hands over} each task which guarded work submits for one
+     * Returns an executor that {@linkplain #handOver(Callable) wraps} each task which guarded work submits for one
      * execution. An exactly-once job refuses the writes of the tasks that it submits within its transaction. All other
      * tasks stay as they are, so the application may share the result.
      */

@@ -84,10 +84,10 @@ final class JobMeters {
                         reason,
                         counter("skips", "Slots that will not run", tags.and("reason", RuntimeMeters.word(reason))));
             }
-            failures = counter("failures", "Runs that have failed, timed out or were cut off", tags);
+            failures = counter("failures", "Runs that have failed, timed out or were aborted", tags);
             givenUp =
                     counter("given.up", "Slots that have begun, have not succeeded, and have no further attempt", tags);
-            lostPieces = counter("pieces.lost", "Pieces that run at most once, and have thrown or were cut off", tags);
+            lostPieces = counter("pieces.lost", "Pieces that run at most once, and have thrown or were aborted", tags);
             progress = new ProgressGauges(registry, tags);
             waits = timer("waits", "How long runs have waited for the jobs' share of the connection pool", tags);
             lateness = timer("lateness", "From a slot until its first run began", tags);

@@ -109,7 +109,7 @@ public final class CheckedJob {
         return this;
     }
 
-    /** Sets the job's policy for runs that were cut off; the default is {@link MissedRuns#CATCH_UP}. */
+    /** Sets the job's policy for runs that were aborted; the default is {@link MissedRuns#CATCH_UP}. */
     public CheckedJob missedRuns(MissedRuns policy) {
         this.missedRuns = Objects.requireNonNull(policy, "missedRuns");
         return this;

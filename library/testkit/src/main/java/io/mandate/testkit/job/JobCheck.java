@@ -115,7 +115,7 @@ public final class JobCheck {
 
     /**
      * Runs the check as {@link #verify(RunWork, Executable, Executable)} does, with the job's own settings. If the
-     * settings do not repeat a run that failed or was cut off, the assertion must hold without the repetition.
+     * settings do not repeat a run that failed or was aborted, the assertion must hold without the repetition.
      */
     public Report verify(CheckedJob job, Executable setUp, Executable assertion) {
         return run(job.name, new Trials(job, setUp, assertion, active::set, Trials.Promise.ONCE));

@@ -158,7 +158,7 @@ final class Trials {
             judge(
                     "if its leader crashes " + stop + "\n  The slot is lost: with"
                             + " missedRuns = " + job.missedRuns + (job.attemptsMax == 1 ? " and attemptsMax = 1" : "")
-                            + ", a run that was cut off is not repeated" + remedy,
+                            + ", a run that was aborted is not repeated" + remedy,
                     leader,
                     null);
             position = stop.position().next();

@@ -6,9 +6,9 @@ package io.mandate.election.spi.jdbc;
  * @apiNote For integrations.
  */
 public enum SessionUse {
-    /** The server takes no writes, or has made the login read-only, so the session needed no fence. */
+    /** The server takes no writes, or has made the user read-only, so the session needed no fence. */
     REPLICA,
-    /** The login could not use the fence, so the session was read-only while it was borrowed. */
+    /** The user could not use the fence, so the session was read-only while it was borrowed. */
     READ_ONLY,
     /** The session has passed the fence, and had a mark by which a successor would have found it. */
     FENCED

@@ -11,7 +11,7 @@ import org.springframework.core.annotation.AliasFor;
 
 /**
  * Makes a method an <em>exactly-once</em> job, whose writes commit at most once for each slot. It acts like
- * {@code @Transactional} around a scheduled method. By default, a run that a crash has cut off is repeated, and a run
+ * {@code @Transactional} around a scheduled method. By default, a run that a crash has aborted is repeated, and a run
  * that throws is retried for up to one period, after which its slot is given up. The transaction and the repetition can
  * both change what existing code does; to keep a job's own transactions, make it session-guarded with
  * {@link LeaderOnly}.
@@ -77,7 +77,7 @@ public @interface GuardedJob {
     String name() default "";
 
     /**
-     * The policy for slots that passed without a leader, or whose run was cut off. By default they all run, so the
+     * The policy for slots that passed without a leader, or whose run was aborted. By default they all run, so the
      * method must take the slot as an {@link java.time.Instant} or a {@link io.mandate.election.Run}, unless it has a
      * {@link #fixedDelay}.
      */

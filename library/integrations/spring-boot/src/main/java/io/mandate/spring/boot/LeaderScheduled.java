@@ -94,7 +94,7 @@ public @interface LeaderScheduled {
      */
     boolean guarded() default true;
 
-    /** The policy for slots that passed without a leader, or whose run was cut off. By default they are skipped. */
+    /** The policy for slots that passed without a leader, or whose run was aborted. By default they are skipped. */
     MissedRuns missedRuns() default MissedRuns.SKIP;
 
     /** The policy for a slot whose run has failed. By default the run is not retried. */

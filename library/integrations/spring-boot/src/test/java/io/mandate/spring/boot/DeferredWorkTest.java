@@ -37,7 +37,7 @@ import org.springframework.stereotype.Controller;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Each way in which Spring defers a call either works within the term, or stops the start. */
+/** Each way in which Spring defers a call either works within the term, or fails the startup. */
 @Tag("integration")
 @Timeout(120)
 class DeferredWorkTest {

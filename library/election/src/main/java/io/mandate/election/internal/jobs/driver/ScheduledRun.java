@@ -189,7 +189,7 @@ final class ScheduledRun {
     }
 
     /**
-     * Prepares for a hand-over. A run that still waits for its turn ends, so that the next leader begins it instead. A
+     * Prepares for a hand-over. A run that still waits for a permit ends, so that the next leader begins it instead. A
      * run in pieces {@linkplain RunClock#yields stops} between two of them before the drain timeout has passed.
      *
      * @param drains whether the run will be interrupted at the drain timeout

@@ -34,7 +34,7 @@ public final class JobChecks {
      * {@code missedRuns}, {@code failedRuns} and {@code attemptsMax} apply, so the check fails if these policies drop
      * the slot.
      *
-     * <p>A job that is {@linkplain io.mandate.spring.boot.LeaderScheduled#guarded session-guarded} may be cut off half
+     * <p>A job that is {@linkplain io.mandate.spring.boot.LeaderScheduled#guarded session-guarded} may be aborted half
      * done. So the check only {@linkplain JobCheck#verifyFence verifies} that the replaced leader changes nothing.
      *
      * @param job the job's name, which is {@code beanName.methodName} by default, or {@code ELECTION/NAME}

@@ -32,7 +32,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * The actuator endpoint {@code mandate}, which reports leaders and the status of jobs, requests hand-overs, and steers
+ * The actuator endpoint {@code mandate}, which reports leaders and the status of jobs, requests hand-overs, and manages
  * jobs.
  */
 @Endpoint(id = "mandate", defaultAccess = Access.READ_ONLY)
@@ -138,7 +138,7 @@ public final class MandateEndpoint {
     }
 
     /**
-     * Steers a job, whichever instance leads, and returns the job's status. Requires the same access as
+     * Manages a job, whichever instance leads, and returns the job's status. Requires the same access as
      * {@link #resign}.
      *
      * @param action {@code run}, {@code pause}, {@code resume}, {@code resume-and-catch-up}, {@code resume-and-skip},

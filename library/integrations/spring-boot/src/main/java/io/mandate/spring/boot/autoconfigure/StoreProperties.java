@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties {@code mandate.store.*}, which select and configure the store. An unknown property stops the start,
+ * The properties {@code mandate.store.*}, which select and configure the store. An unknown property fails the startup,
  * because an instance with a misspelt property could elect a leader in a different store.
  *
  * @param url Address of the store, such as 'etcd://host:2379' or 'kubernetes:'. If no store is configured, the

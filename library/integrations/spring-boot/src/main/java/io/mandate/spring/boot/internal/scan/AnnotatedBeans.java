@@ -247,7 +247,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 && !GuardedMethods.isJobWithoutProxy(method, type)) {
             interception.require(LeaderOnly.class, name, type, method);
         } else if (beans.containsSingleton(name) && !Modifier.isPrivate(method.getModifiers())) {
-            // A mock has no proxy either, so this must not stop the start.
+            // A mock has no proxy either, so this must not fail the startup.
             Escapes.warnOfOwnCalls(method);
         }
         ApplicationCandidate candidate = candidate(annotation.election());

@@ -31,7 +31,7 @@ final class UnguardedWays {
                             && !SpringClasses.include(field.getDeclaringClass())
                             && field.trySetAccessible());
         } catch (IllegalStateException fieldOfMissingType) {
-            // The class cannot be examined, which must not stop the start.
+            // The class cannot be examined, which must not fail the startup.
         }
     }
 
