@@ -131,6 +131,22 @@ class LockFencesTest {
     }
 
     @Test
+    void theInnerTransactionOfAFrozenHolderIsEndedAlthoughItsOuterOneHasFailed() {
+        assumeTrue(database == Database.POSTGRESQL, "only there a failure releases the transaction's rows");
+        bySecond(() -> second.add(id, 1));
+
+        assertThat(catchThrowable(() -> first.locks.inTransaction(id, () -> {
+                    assertThatThrownBy(() -> first.jdbc.execute("SELECT 1 / 0")).hasMessageContaining("zero");
+                    first.locks.apart(() -> {
+                        first.store(id, 100);
+                        whileReplaced(() -> {});
+                    });
+                })))
+                .isNotNull();
+        assertThat(first.balance(id)).isEqualTo(11);
+    }
+
+    @Test
     void aTransactionOfPlainJdbcPassesTheFenceBeforeItsFirstRead() {
         assumeTrue(database != Database.H2, "H2 ends no session");
         try (Connection own = Objects.requireNonNull(first.jdbc.getDataSource()).getConnection()) {

@@ -33,15 +33,12 @@ public final class GuardedLocks {
     /** The fence row that one open transaction of a term has. */
     record Lane(String database, int index) {}
 
-    private record Reach(String failure, boolean readsCommitted) {}
-
     /** The lanes that each term uses now. Each set is its own lock. */
     private final Map<Term, Set<Lane>> terms = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** The databases and schemas in which the tables could not be created. */
     private final Recent<String, Boolean> hopeless = new Recent<>(PLACES_MAX);
 
-    private final Recent<String, Boolean> known = new Recent<>(PLACES_MAX);
     private final Function<DataSource, JdbcGuardOptions> settings;
     private final boolean createsTables;
 
@@ -87,35 +84,25 @@ public final class GuardedLocks {
 
     /**
      * Throws what a write of the fence would throw, if the transaction takes no writes or cannot use the table. It asks
-     * only PostgreSQL, where that failure would abort the transaction. Returns whether that has answered, and the
-     * transaction runs at READ COMMITTED.
+     * only PostgreSQL, where that failure would abort the transaction.
      */
-    boolean requireReach(Connection connection, DataSource source) throws SQLException {
+    void requireReach(Connection connection, DataSource source) throws SQLException {
         if (Dialect.of(connection) != Dialect.POSTGRESQL) {
-            return false;
+            return;
         }
         String table = new GuardSchema(settingsOf(source).schema()).table(connection, FenceTable.NAME);
-        Reach reach = Sql.of("""
+        String state = Sql.of("""
                         /*NO LOAD BALANCE*/ SELECT CASE
                         WHEN current_setting('transaction_read_only') = 'on' THEN '25006'
                         WHEN id IS NULL THEN '42P01'
                         WHEN has_table_privilege(id, 'SELECT') AND has_table_privilege(id, 'INSERT')
                             AND has_table_privilege(id, 'UPDATE') THEN ''
-                        ELSE '42501' END, current_setting('transaction_isolation') = 'read committed'
-                FROM (SELECT to_regclass(?)::oid AS id) fence""", table)
-                .rows(connection, Sql.UNTIMED, row -> new Reach(row.getString(1), row.getBoolean(2)))
+                        ELSE '42501' END FROM (SELECT to_regclass(?)::oid AS id) fence""", table)
+                .rows(connection, Sql.UNTIMED, row -> row.getString(1))
                 .getFirst();
-        if (!reach.failure.isEmpty()) {
-            throw new SQLException("the table is missing, or this session may not write it", reach.failure);
+        if (!state.isEmpty()) {
+            throw new SQLException("the table is missing, or this session may not write it", state);
         }
-        return reach.readsCommitted;
-    }
-
-    /** Notes that the lock's fence is passed, and returns whether that has happened lately, so that it has a row. */
-    boolean isKnown(Term term) {
-        boolean isKnown = known.get(term.election()) != null;
-        known.put(term.election(), true);
-        return isKnown;
     }
 
     /**

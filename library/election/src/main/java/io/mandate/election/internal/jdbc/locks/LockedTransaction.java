@@ -46,7 +46,6 @@ final class LockedTransaction {
     private @Nullable Exception failure;
 
     private boolean isOutOfReach;
-    private boolean readsCommitted;
 
     /** The term for which the application passes a fence of its own, which checks the snapshot as it wishes. */
     private @Nullable Term checkedElsewhere;
@@ -126,7 +125,7 @@ final class LockedTransaction {
     private boolean passOrCreate(Term term, @Nullable ReadPoint reads) throws SQLException {
         try {
             if (passed.isEmpty()) {
-                readsCommitted = locks.requireReach(real, source);
+                locks.requireReach(real, source);
             }
             return passInLane(term, reads);
         } catch (SQLException refused) {
@@ -143,11 +142,7 @@ final class LockedTransaction {
         try {
             JdbcGuardOptions settings = locks.settingsOf(source);
             LockFence fence = new LockFence(
-                    source,
-                    term == checkedElsewhere ? settings.acceptingOldSnapshots() : settings,
-                    term,
-                    lane.index(),
-                    locks.isKnown(term) && readsCommitted);
+                    source, term == checkedElsewhere ? settings.acceptingOldSnapshots() : settings, term, lane.index());
             boolean outdates = fence.pass(real, term, reads);
             passed.put(term, new Passed(term, lane, fence));
             due.remove(term);

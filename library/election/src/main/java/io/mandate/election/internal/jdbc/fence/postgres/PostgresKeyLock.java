@@ -8,34 +8,20 @@ import io.mandate.election.internal.jdbc.sql.Sql;
 import java.sql.SQLException;
 
 /**
- * Locks a fence row on PostgreSQL by upserts. At SERIALIZABLE, a query or an UPDATE would read the table's index or all
- * of its rows, and so make the transactions of different resources fail each other. The row gets no mark.
+ * Locks a fence row on PostgreSQL by upserts alone. At SERIALIZABLE, a query or an UPDATE would read the table's index
+ * or all of its rows, and so make the transactions of different resources fail each other. The row gets no mark.
  */
 public final class PostgresKeyLock implements FenceLock {
     private record Locked(FenceRow row, boolean isNew) {}
 
     private final PostgresEviction eviction;
-    private final boolean readsFirst;
 
-    /**
-     * @param readsFirst whether the row probably exists, and may be read. That takes two statements in place of seven
-     */
-    public PostgresKeyLock(PostgresEviction eviction, boolean readsFirst) {
+    public PostgresKeyLock(PostgresEviction eviction) {
         this.eviction = eviction;
-        this.readsFirst = readsFirst;
     }
 
     @Override
     public Claim lock(FenceTable table, Claim claim) throws SQLException {
-        FenceRow found = readsFirst ? table.read("") : null;
-        if (found != null) {
-            Claim judged = claim.judge(table.resource(), found);
-            Sql isUnchanged = Sql.of(
-                    "election = ? AND token = ? AND version = ?", found.election(), found.token(), found.version());
-            if (new PostgresLock(eviction).writeIfFree(table, claim, table.taking(judged), isUnchanged)) {
-                return judged;
-            }
-        }
         Claim creating = claim.judge(table.resource(), null);
         if (eviction.tagAndFindOthers(table, claim.term())) {
             eviction.end(table, claim.term(), eviction.awaitPredecessors(table, creating));

@@ -59,7 +59,7 @@ public final class PostgresLock implements FenceLock {
      * Tags the transaction if the row meets a condition, and then writes the row unless another transaction has locked
      * it.
      */
-    boolean writeIfFree(FenceTable table, Claim claim, Sql update, Sql condition) throws SQLException {
+    private boolean writeIfFree(FenceTable table, Claim claim, Sql update, Sql condition) throws SQLException {
         return eviction.writeTagged(
                 table,
                 claim,

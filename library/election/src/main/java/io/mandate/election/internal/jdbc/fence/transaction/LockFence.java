@@ -22,13 +22,10 @@ public final class LockFence {
     /**
      * @param lane how many other transactions of the term are open in this database. A row stays locked until its
      *     transaction ends, so each of them needs its own
-     * @param readsFirst as for {@link PostgresKeyLock}
      */
-    public LockFence(DataSource source, JdbcGuardOptions settings, Term term, int lane, boolean readsFirst) {
+    public LockFence(DataSource source, JdbcGuardOptions settings, Term term, int lane) {
         this.resource = new GuardedResource(
-                source,
-                settings.withResource(LockLanes.resourceOf(term.election(), lane)),
-                eviction -> new PostgresKeyLock(eviction, readsFirst));
+                source, settings.withResource(LockLanes.resourceOf(term.election(), lane)), PostgresKeyLock::new);
     }
 
     /**
