@@ -7,6 +7,7 @@ import static example.sessions.Rig.term;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import example.jobs.Database;
@@ -155,6 +156,48 @@ abstract class StreakContract extends SessionGuardContract {
         });
 
         assertThat(rig.authors()).isEmpty();
+    }
+
+    @Test
+    void workWithoutACommitIsRolledBackAlthoughAPingHasFollowedIt() throws Exception {
+        DataSource manual = rig.pool(settings -> settings.setAutoCommit(false));
+
+        as(1, () -> {
+            for (int item = 0; item < 100; item++) {
+                try (Connection connection = manual.getConnection()) {
+                    run(connection, item % 2 == 0 ? "SELECT 1" : insert(item, "abandoned"));
+                    if (item % 2 == 0) {
+                        connection.commit();
+                    } else {
+                        assertThat(connection.isValid(0)).isTrue();
+                    }
+                }
+            }
+        });
+
+        assertThat(rig.authors()).isEmpty();
+    }
+
+    @Test
+    void aSettingThatCouldNotBeResetDoesNotReachTheNextBorrowing() throws Exception {
+        as(1, () -> {
+            for (int repeat = 0; repeat < REPEATS; repeat++) {
+                kept();
+                try (Connection reader = old.getConnection()) {
+                    reader.setAutoCommit(false);
+                    run(reader, "SELECT 1");
+                    reader.rollback();
+                    reader.setReadOnly(true);
+                    run(reader, "SELECT 1");
+                    var _ = catchThrowable(() -> reader.setReadOnly(false));
+                    reader.rollback();
+                    reader.setAutoCommit(true);
+                }
+                try (Connection writer = old.getConnection()) {
+                    assertThat(writer.isReadOnly()).isFalse();
+                }
+            }
+        });
     }
 
     @Test

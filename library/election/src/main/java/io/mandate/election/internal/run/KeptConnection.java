@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection that its thread has closed, and that a guard keeps out of the pool for that thread's next borrowing. It
- * goes back before anybody else asks that pool, and none is kept while somebody is asking a pool. Thread-safe.
+ * goes back as soon as anybody else asks that pool, and none is kept while somebody is asking a pool. Thread-safe.
  */
 public abstract class KeptConnection {
     private static final Map<Thread, KeptConnection> ALL = new ConcurrentHashMap<>();
@@ -30,17 +30,34 @@ public abstract class KeptConnection {
         this.source = source;
     }
 
-    /** Returns the connection to its pool. Never throws. */
+    /** Returns the connection to its pool, within a limited time. Never throws. */
     protected abstract void close();
 
     static Connection borrow(DataSource source, Callable<Connection> open) throws Exception {
         BORROWERS.incrementAndGet();
         try {
-            giveBackIf(kept -> kept.source == source);
+            if (!ALL.isEmpty()) {
+                ALL.values().stream().filter(kept -> kept.source == source).forEach(KeptConnection::makeWay);
+            }
             return open.call();
         } finally {
             BORROWERS.decrementAndGet();
         }
+    }
+
+    /**
+     * Giving back takes a request. Another thread must not wait for it, because the connection may have gone silent.
+     */
+    private void makeWay() {
+        if (keeper == Thread.currentThread()) {
+            giveBack();
+        } else {
+            giveBackOnNewThread();
+        }
+    }
+
+    protected final void giveBackOnNewThread() {
+        Thread.ofVirtual().inheritInheritableThreadLocals(false).start(this::giveBack);
     }
 
     /** Returns when these connections are in their pools, also if another thread has begun to give them back. */

@@ -85,12 +85,22 @@ final class GuardedConnection {
     }
 
     private @Nullable Object ofConnection(Method method, Object[] arguments) throws Exception {
-        String name = method.getName();
         if (hasPassedOn) {
             return whenClosed(method, arguments);
-        } else if (traces != null) {
-            traces.ofCall(name, arguments);
+        } else if (traces == null) {
+            return whenOpen(method, arguments);
         }
+        traces.ofCall(method.getName(), arguments);
+        try {
+            return whenOpen(method, arguments);
+        } catch (Exception failure) {
+            traces.add();
+            throw failure;
+        }
+    }
+
+    private @Nullable Object whenOpen(Method method, Object[] arguments) throws Exception {
+        String name = method.getName();
         if (name.equals("setSchema") || name.equals("setCatalog")) {
             hasChosenSchema = true;
         }
@@ -178,6 +188,9 @@ final class GuardedConnection {
                     : target instanceof ResultSet && DerivedObjects.changesRow(method);
             if (!sends || hasPassedOn) {
                 return Proxies.forward(target, method, arguments);
+            }
+            if (traces != null) {
+                traces.statementSent();
             }
             settle();
             try {

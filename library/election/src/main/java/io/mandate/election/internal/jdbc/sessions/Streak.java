@@ -2,6 +2,7 @@ package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.internal.jdbc.pools.Pools;
 import io.mandate.election.internal.run.KeptConnection;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,9 @@ final class Streak extends KeptConnection {
     /** After this time the pool gets its connection back, so that its own rules apply, and the fence is read again. */
     private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** HikariCP gives the test of an idle connection as long by default. */
+    private static final int CLOSE_MILLIS_MAX = 5_000;
+
     final Borrowing borrowing;
     final Protection protection;
     private final TermSessions guard;
@@ -30,13 +34,8 @@ final class Streak extends KeptConnection {
         this.guard = guard;
         this.borrowing = borrowing;
         this.protection = protection;
-        CompletableFuture.delayedExecutor(
-                        NANOS_MAX,
-                        TimeUnit.NANOSECONDS,
-                        task -> Thread.ofVirtual()
-                                .inheritInheritableThreadLocals(false)
-                                .start(task))
-                .execute(this::giveBack);
+        CompletableFuture.delayedExecutor(NANOS_MAX, TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(this::giveBackOnNewThread);
     }
 
     /** Whether a borrowing may begin a streak: a wrapper or a subclass of the pool could choose a tenant for each. */
@@ -79,9 +78,13 @@ final class Streak extends KeptConnection {
 
     @Override
     protected void close() {
-        protection.release(false);
-        try {
-            borrowing.connection().close();
+        try (Connection connection = borrowing.connection()) {
+            try {
+                // The pool resets the timeout.
+                connection.setNetworkTimeout(Runnable::run, CLOSE_MILLIS_MAX);
+            } finally {
+                protection.release(false);
+            }
         } catch (SQLException | RuntimeException failure) {
             MarkedSession.logFailure(failure);
         }

@@ -14,9 +14,14 @@ final class Traces {
     private volatile @Nullable Boolean readOnly;
     private volatile boolean hasOthers;
 
+    /** MySQL's driver cannot tell this: it forgets an open transaction at a ping or a streamed result. */
+    private volatile boolean hasSentSinceCommit;
+
     void ofCall(String name, Object[] arguments) {
         switch (name) {
             case "setAutoCommit", "setSavepoint" -> {}
+            case "commit" -> hasSentSinceCommit = false;
+            case "rollback" -> hasSentSinceCommit &= arguments.length > 0;
             case "setReadOnly" -> readOnly = (Boolean) arguments[0];
             case "unwrap", "abort", "beginRequest", "endRequest" -> add();
             default -> {
@@ -32,6 +37,10 @@ final class Traces {
         hasOthers = true;
     }
 
+    void statementSent() {
+        hasSentSinceCommit = true;
+    }
+
     void statementOpened() {
         openStatements.incrementAndGet();
     }
@@ -44,6 +53,7 @@ final class Traces {
         return !hasOthers
                 && openStatements.get() == 0
                 && !borrowing.connection().isClosed()
+                && (!hasSentSinceCommit || borrowing.connection().getAutoCommit())
                 && Pools.areDefaults(borrowing.source(), borrowing.connection().getAutoCommit(), readOnly);
     }
 }
