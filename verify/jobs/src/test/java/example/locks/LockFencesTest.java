@@ -15,8 +15,10 @@ import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.StatementCallback;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** What commits under {@code @WithLock}, with two instances on one database. */
@@ -192,6 +195,35 @@ class LockFencesTest {
         });
 
         assertThat(List.of(first.balance(id), first.balance(other))).containsExactly(0, 1);
+    }
+
+    @Test
+    void aPassedHoldLimitFailsWritesThroughResultSetsAndMetadata() {
+        StatementCallback<Boolean> throughRow = plain -> {
+            try (Statement updatable = plain.getConnection()
+                            .createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE);
+                    ResultSet row = updatable.executeQuery("SELECT id, balance FROM account WHERE id = " + id)) {
+                row.next();
+                row.updateInt(2, 1);
+                row.updateRow();
+                return true;
+            }
+        };
+        StatementCallback<Boolean> throughMetadata = plain -> {
+            try (Statement other =
+                    plain.getConnection().getMetaData().getConnection().createStatement()) {
+                return other.execute("UPDATE account SET balance = 2 WHERE id = " + id);
+            }
+        };
+
+        first.locks.brief(() -> {
+            CurrentTerm.get().ended().toCompletableFuture().join();
+            assertThat(List.of(throughRow, throughMetadata))
+                    .allSatisfy(write ->
+                            assertThatThrownBy(() -> first.jdbc.execute(write)).hasMessageContaining("holdLimit"));
+        });
+
+        assertThat(first.balance(id)).isZero();
     }
 
     @Test

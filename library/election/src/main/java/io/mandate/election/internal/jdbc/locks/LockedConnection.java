@@ -31,7 +31,8 @@ public final class LockedConnection {
      */
     private static final ScopedValue<Boolean> BELOW = ScopedValue.newInstance();
 
-    private static final Set<String> STATEMENTS = Set.of("createStatement", "prepareStatement", "prepareCall");
+    private static final Set<String> DERIVING =
+            Set.of("createStatement", "prepareStatement", "prepareCall", "getMetaData");
 
     private final GuardedLocks locks;
     private final DataSource source;
@@ -107,7 +108,7 @@ public final class LockedConnection {
             return Proxies.forward(real, method, arguments);
         }
         return below(
-                () -> STATEMENTS.contains(name) ? following().call(method, arguments) : underLock(method, arguments));
+                () -> DERIVING.contains(name) ? following().call(method, arguments) : underLock(method, arguments));
     }
 
     private Proxies.Calls following() {
@@ -182,7 +183,10 @@ public final class LockedConnection {
     }
 
     private Proxies.Calls ofDerived(Object target, Object[] madeWith) {
-        String prepared = madeWith.length > 0 && madeWith[0] instanceof String sql ? sql : "UPDATE";
+        // A result set sends only writes, whichever query has returned it.
+        String prepared = target instanceof Statement && madeWith.length > 0 && madeWith[0] instanceof String sql
+                ? sql
+                : "UPDATE";
         return (method, arguments) -> {
             boolean sends = target instanceof Statement
                     ? method.getName().startsWith("execute")
