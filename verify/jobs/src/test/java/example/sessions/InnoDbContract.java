@@ -7,17 +7,25 @@ import static example.sessions.Rig.term;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermState;
+import com.zaxxer.hikari.HikariDataSource;
 import example.jobs.Database;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
+import io.mandate.election.internal.Proxies;
 import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** What a session guard also promises on MySQL and MariaDB. */
 @Tag("servers")
@@ -70,6 +78,68 @@ abstract class InnoDbContract extends ServerContract {
         });
 
         assertThat(rig.authors()).containsExactly("old", "next");
+    }
+
+    /** MySQL's driver forgets an open transaction at a ping, as it does at a streamed result. */
+    private static Connection pingedAfterInsert(Connection connection) throws SQLException {
+        run(connection, insert(1, "uncommitted"));
+        assertThat(connection.isValid(0)).isTrue();
+        return connection;
+    }
+
+    @Test
+    void aPingDoesNotCommitWhatAJobAbandonsAfterItsTerm() throws Exception {
+        TermState living = TermAccess.stateOf(term(1));
+        AtomicBoolean isOver = new AtomicBoolean();
+        TermState ending = Proxies.like(
+                living,
+                TermState.class,
+                (method, arguments) -> isOver.get() && method.getName().equals("remaining")
+                        ? Duration.ZERO
+                        : Proxies.forward(living, method, arguments));
+
+        as(SessionGuard.on(), TermAccess.of(ending), () -> {
+            try (Connection connection = old.getConnection()) {
+                connection.setAutoCommit(false);
+                pingedAfterInsert(connection);
+                isOver.set(true);
+            }
+        });
+
+        assertThat(rig.authors()).isEmpty();
+    }
+
+    @Test
+    void aPingDoesNotCommitTheTransactionInWhichAConnectionArrives() throws Exception {
+        WatchedDataSource pool = rig.pool(settings -> settings.setMaximumPoolSize(2));
+        DataSource beginning = JdbcJob.watch(new DelegatingDataSource(pool.unwatched()) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                connection.setAutoCommit(false);
+                return pool.unwrap(HikariDataSource.class).getHikariPoolMXBean().getActiveConnections() == 1
+                        ? pingedAfterInsert(connection)
+                        : connection;
+            }
+        });
+
+        as(1, () -> run(beginning, "SELECT 1"));
+
+        assertThat(rig.authors()).isEmpty();
+    }
+
+    @Test
+    void aPingDoesNotLeaveATransactionOfSqlToTheNextUser() throws Exception {
+        as(1, () -> {
+            try (Connection connection = old.getConnection()) {
+                run(connection, "BEGIN");
+                pingedAfterInsert(connection);
+            }
+        });
+
+        run(old, "COMMIT");
+
+        assertThat(rig.authors()).isEmpty();
     }
 
     @Test

@@ -36,7 +36,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** What a session guard also promises on PostgreSQL, MySQL and MariaDB. */
 @ExtendWith(OutputCaptureExtension.class)
-abstract class ServerContract extends StreakContract {
+abstract class ServerContract extends SessionGuardContract {
     ServerContract(Database database) throws SQLException {
         super(database);
     }
@@ -46,6 +46,10 @@ abstract class ServerContract extends StreakContract {
 
     /** A part of the remedy for a user who may not end another user's session. */
     abstract String grant();
+
+    abstract String releaseAllLocks();
+
+    abstract String useSchema(String name);
 
     @Test
     void withoutTheRightToEndASessionTheSuccessorWaitsAndNamesTheGrant() throws Exception {
@@ -107,6 +111,15 @@ abstract class ServerContract extends StreakContract {
         });
 
         assertThat(rig.authors()).isEqualTo(isReplaced ? List.of() : List.of("old"));
+    }
+
+    static void onOtherThread(Callable<?> work) throws Exception {
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try {
+            thread.submit(work).get();
+        } finally {
+            thread.shutdown();
+        }
     }
 
     @Test

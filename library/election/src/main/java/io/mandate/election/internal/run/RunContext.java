@@ -90,8 +90,7 @@ public record RunContext(
         if (guard == null) {
             guard = guardOutsideRun(source);
         }
-        Callable<Connection> fromPool = () -> KeptConnection.borrow(source, open);
-        return guard == null ? fromPool.call() : guard.connect(source, fromPool);
+        return guard == null ? open.call() : guard.connect(source, open);
     }
 
     /** Whether {@link #connect} would put a connection of this data source under the session guard alone. */

@@ -37,18 +37,10 @@ public interface SessionMarks {
      */
     SessionMark copy(Connection connection, SessionMark other) throws SQLException;
 
-    /**
-     * Whether the session has had this mark without a gap, and finds the mark's table under the given name. The result
-     * is false if the database cannot tell that cheaply.
-     */
-    default boolean has(FenceTable table, SessionMark mark) throws SQLException {
-        return false;
-    }
-
     /** Removes a mark. A transaction may be open. */
     Removal unmark(Connection connection, SessionMark mark) throws SQLException;
 
-    /** Whether {@link #unmark} and {@link #has} would begin a transaction if auto-commit were off. */
+    /** Whether {@link #unmark} would begin a transaction if auto-commit were off. */
     default boolean unmarksInTransaction() {
         return true;
     }

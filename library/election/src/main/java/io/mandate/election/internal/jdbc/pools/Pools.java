@@ -1,15 +1,12 @@
 package io.mandate.election.internal.jdbc.pools;
 
-import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import java.lang.reflect.Method;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 
 /** Finds a connection pool and its size. It uses reflection, because this module depends on no pool. */
 public final class Pools {
@@ -60,27 +57,6 @@ public final class Pools {
         } catch (SQLException | RuntimeException unknown) {
             // Unwrapping can fail, as on a routing data source that has no tenant yet. Treat the source as the pool.
             return source;
-        }
-    }
-
-    /** Whether a connection has come straight from HikariCP's own class. */
-    public static boolean isPlainHikari(DataSource source, Connection borrowed) {
-        return source.getClass().getName().equals("com.zaxxer.hikari.HikariDataSource")
-                && borrowed.getClass().getName().equals("com.zaxxer.hikari.pool.HikariProxyConnection");
-    }
-
-    /**
-     * Whether HikariCP lends its connections with these settings.
-     *
-     * @param isReadOnly null if it does not matter
-     */
-    public static boolean areDefaults(DataSource hikari, boolean autoCommit, @Nullable Boolean isReadOnly) {
-        try {
-            return DriverInternals.get(hikari, "isAutoCommit").equals(autoCommit)
-                    && (isReadOnly == null
-                            || DriverInternals.get(hikari, "isReadOnly").equals(isReadOnly));
-        } catch (ReflectiveOperationException otherVersion) {
-            return false;
         }
     }
 

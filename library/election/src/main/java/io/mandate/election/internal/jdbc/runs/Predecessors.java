@@ -95,7 +95,7 @@ final class Predecessors {
 
     private static boolean isIdle(Connection connection) throws SQLException {
         return connection.getAutoCommit()
-                || Boolean.FALSE.equals(DriverInternals.hasBegunTransaction(DriverInternals.physical(connection)));
+                || Boolean.FALSE.equals(DriverInternals.askForTransaction(DriverInternals.physical(connection)));
     }
 
     /**

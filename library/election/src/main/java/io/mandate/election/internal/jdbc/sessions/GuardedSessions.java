@@ -245,10 +245,6 @@ public final class GuardedSessions implements RunGuard {
         for (TermSessions guard : guards) {
             guard.beforeBorrowing();
         }
-        Streak streak = isShared ? null : Streak.resume(guards, source);
-        if (streak != null) {
-            return new GuardedConnection(guards, streak).proxy;
-        }
         Connection real = outside(open);
         if (guards.stream().allMatch(TermSessions::isLifted)) {
             return real;

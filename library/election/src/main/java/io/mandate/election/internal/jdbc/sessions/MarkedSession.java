@@ -104,7 +104,8 @@ final class MarkedSession {
                 return true;
             }
             if (!connection.getAutoCommit()) {
-                rollBack(connection);
+                // The pool would roll back too, but only after the mark is gone.
+                connection.rollback();
             } else if (SessionFence.isInTransaction(connection)) {
                 latest.set(new Use(connection, Thread.currentThread(), true));
                 return false;
@@ -120,18 +121,6 @@ final class MarkedSession {
             PoolEviction.discard(connection, physical, source);
         }
         return true;
-    }
-
-    /** Whether the session, which is in no transaction, still has its mark and still finds the same fence. */
-    boolean isStillMarked() throws SQLException {
-        return fence.stillMarks(latestUse().connection, mark);
-    }
-
-    /** Rolls back an open transaction. The pool would roll back too, but only after the mark is gone. */
-    private void rollBack(Connection connection) throws SQLException {
-        if (!Objects.equals(DriverInternals.hasBegunTransaction(physical), false)) {
-            connection.rollback();
-        }
     }
 
     private void report(SessionFence.Release release, boolean hasChosenSchema) {
@@ -206,7 +195,7 @@ final class MarkedSession {
     }
 
     /** Logs only at DEBUG, because the job has seen the failure too if it concerns the job's work. */
-    static void logFailure(Exception failure) {
+    private static void logFailure(Exception failure) {
         LOG.debug("marked-session-discarded cause=\"{}\"", LogText.escaped(SqlFailures.summary(failure)));
     }
 }

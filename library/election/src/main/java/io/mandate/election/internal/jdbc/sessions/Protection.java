@@ -11,7 +11,6 @@ import java.sql.SQLNonTransientConnectionException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,9 +41,6 @@ final class Protection {
     private @Nullable ReadOnlySession readOnly;
     private boolean isNeeded;
 
-    /** Whether an earlier borrowing has set the marks, which its job may have removed. */
-    private boolean needsTest;
-
     /** Whether a failure has left the session in an unknown state. */
     private boolean hasFailed;
 
@@ -63,10 +59,6 @@ final class Protection {
      */
     void establish(List<TermSessions> guards, @Nullable String home) throws SQLException {
         try {
-            if (needsTest) {
-                needsTest = false;
-                dropLostMarks();
-            }
             for (TermSessions guard : guards) {
                 guard.requireNoRefusal();
                 if (!guard.isLifted()) {
@@ -84,28 +76,6 @@ final class Protection {
         } catch (SQLException | RuntimeException failure) {
             hasFailed = true;
             throw failure;
-        }
-    }
-
-    /** Whether this protection can serve the next borrowing of a {@link Streak}. */
-    boolean canBeKept() throws SQLException {
-        return marks.size() == 1
-                && readOnly == null
-                && replica == null
-                && !hasFailed
-                && !isReplaced()
-                && Objects.equals(DriverInternals.hasBegunTransaction(physical), false);
-    }
-
-    void requireTest() {
-        needsTest = true;
-    }
-
-    private void dropLostMarks() throws SQLException {
-        for (TermSessions guard : List.copyOf(marks.keySet())) {
-            if (!Objects.requireNonNull(marks.get(guard)).isStillMarked()) {
-                guard.release(Objects.requireNonNull(marks.remove(guard)), false);
-            }
         }
     }
 

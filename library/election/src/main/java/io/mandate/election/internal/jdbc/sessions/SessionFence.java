@@ -161,7 +161,7 @@ public final class SessionFence {
 
     /** Whether the driver knows that the session is in a transaction. */
     public static boolean isInTransaction(Connection connection) throws SQLException {
-        return Objects.equals(DriverInternals.hasBegunTransaction(DriverInternals.physical(connection)), true);
+        return Objects.equals(DriverInternals.askForTransaction(DriverInternals.physical(connection)), true);
     }
 
     /**
@@ -414,17 +414,6 @@ public final class SessionFence {
         return settings.schema() != null || removal.schema().equals(mark.schema())
                 ? Release.CLEAN
                 : Release.SCHEMA_CHANGED;
-    }
-
-    /** Whether a session that is in no transaction still has its mark, and still finds the fence of that mark. */
-    boolean stillMarks(Connection connection, SessionMark mark) throws SQLException {
-        SessionMarks marks = OwnSessions.marksOf(connection);
-        if (!marks.unmarksInTransaction()) {
-            return marks.has(table(connection, schema), mark);
-        }
-        try (AutoCommit idle = AutoCommit.on(connection)) {
-            return marks.has(table(idle.connection(), schema), mark);
-        }
     }
 
     /**

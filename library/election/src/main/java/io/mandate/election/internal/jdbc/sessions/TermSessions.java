@@ -40,7 +40,6 @@ final class TermSessions {
     private volatile @Nullable GuardException refusal;
 
     private volatile boolean isLifted;
-    private volatile long closedNanos = System.nanoTime() - Streak.GAP_NANOS_MAX;
 
     /** Until when the threads that were born in the work are guarded; null while the work runs. */
     private volatile @Nullable Long threadsFreeNanos;
@@ -144,17 +143,8 @@ final class TermSessions {
         }
     }
 
-    void closed() {
-        closedNanos = System.nanoTime();
-    }
-
-    boolean hasJustClosed() {
-        return System.nanoTime() - closedNanos < Streak.GAP_NANOS_MAX;
-    }
-
-    /** Ends the streaks, and removes the marks that this thread has left on sessions in their pools. */
+    /** Removes the marks from the sessions that this thread has given back to their pools still marked. */
     void sweep() {
-        Streak.endAllOf(this);
         marked.values().removeIf(MarkedSession::cleanIfLeftByThisThread);
     }
 

@@ -53,6 +53,27 @@ public final class DriverInternals {
         }
     }
 
+    /**
+     * As {@link #hasBegunTransaction}, for a caller that would commit the transaction by mistake. Connector/J clears
+     * its flags before each request, and leaves them so after a ping or a streamed result. This then takes one request.
+     */
+    public static @Nullable Boolean askForTransaction(Connection connection) throws SQLException {
+        Object own = unwrapped(connection, "com.mysql.cj.jdbc.JdbcConnection");
+        try {
+            if (own != null
+                    && get(get(get(own, "getSession"), "getServerSession"), "getStatusFlags")
+                            .equals(0)) {
+                try (Statement refreshing = connection.createStatement()) {
+                    refreshing.execute("SELECT 1");
+                }
+            }
+        } catch (ReflectiveOperationException otherVersion) {
+            warnOnce("transaction-state", otherVersion);
+            return null;
+        }
+        return hasBegunTransaction(connection);
+    }
+
     /** As {@link #isInTransaction}, and also for the drivers of MariaDB and PostgreSQL. */
     public static @Nullable Boolean hasBegunTransaction(Connection connection) throws SQLException {
         try {

@@ -115,16 +115,6 @@ public final class MySqlMarks implements SessionMarks {
     }
 
     @Override
-    public boolean has(FenceTable table, SessionMark mark) throws SQLException {
-        return Sql.of("SELECT IS_USED_LOCK(?) = CONNECTION_ID(), DATABASE()" + ON_PRIMARY, mark.key())
-                .rows(
-                        table.connection(),
-                        Sql.UNTIMED,
-                        row -> row.getInt(1) == 1 && database(row, 2).equals(mark.schema()))
-                .getFirst();
-    }
-
-    @Override
     public Removal unmark(Connection connection, SessionMark mark) throws SQLException {
         return Sql.of("SELECT RELEASE_LOCK(?), DATABASE()" + ON_PRIMARY, mark.key())
                 .rows(connection, Sql.UNTIMED, row -> new Removal(row.getInt(1) == 1, database(row, 2)))

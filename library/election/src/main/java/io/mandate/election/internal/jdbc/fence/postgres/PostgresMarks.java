@@ -141,30 +141,6 @@ public final class PostgresMarks implements SessionMarks {
         }
     }
 
-    /** Only an unlock tells whether a session has a lock. The statement's own lock stands in for the mark meanwhile. */
-    @Override
-    public boolean has(FenceTable table, SessionMark mark) throws SQLException {
-        long key = Long.parseLong(mark.key());
-        try {
-            return onPrimary(Sql.of(
-                                    "CASE WHEN to_regclass(?) IS DISTINCT FROM to_regclass(?)",
-                                    table.name(),
-                                    mark.table())
-                            .plus(" THEN false WHEN NOT pg_try_advisory_xact_lock_shared(?) THEN false", key)
-                            .plus(
-                                    " WHEN pg_advisory_unlock_shared(?) THEN pg_try_advisory_lock_shared(?) END",
-                                    key,
-                                    key))
-                    .rows(table.connection(), Sql.UNTIMED, row -> row.getBoolean(1))
-                    .getFirst();
-        } catch (SQLException failure) {
-            if (!SqlFailures.isNotAllowed(failure)) {
-                throw failure;
-            }
-            return false;
-        }
-    }
-
     @Override
     public Removal unmark(Connection connection, SessionMark mark) throws SQLException {
         return onPrimary("pg_advisory_unlock_shared(?), current_schema()", Long.parseLong(mark.key()))
