@@ -8,6 +8,9 @@ import io.mandate.testkit.StoreProcess;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -38,9 +41,9 @@ class RollingDeploymentsTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final int INSTANCES = 3;
 
-    /** The example starts faster without its web server and its actuator. */
+    /** The example starts faster without its web server and its actuator. The release has no outbox. */
     private static final String UNUSED_JARS =
-            ".*(tomcat|-web|servlet|actuator|jackson|health|http|metrics|security)[^/]*";
+            ".*(tomcat|-web|servlet|actuator|jackson|health|http|metrics|security|outbox)[^/]*";
 
     private static final Version FIRST = new Version(
             0,
@@ -102,6 +105,7 @@ class RollingDeploymentsTest {
                 .toAbsolutePath();
         jars = Stream.of(Example.jars("spring-boot").strip().split(File.pathSeparator, -1))
                 .filter(jar -> !jar.matches(UNUSED_JARS))
+                .map(jar -> jar.contains("mandate-example") ? withoutOutboxUsers(Path.of(jar)) : jar)
                 .collect(Collectors.joining(File.pathSeparator));
         postgres = Postgres.start(builder -> builder.setServerConfig("fsync", "off"));
         database = postgres.getPostgresDatabase().getConnection();
@@ -119,6 +123,17 @@ class RollingDeploymentsTest {
         if (postgres != null) {
             postgres.close();
         }
+    }
+
+    private String withoutOutboxUsers(Path example) {
+        Path copy = directory.resolve(example.getFileName());
+        try (FileSystem jar = FileSystems.newFileSystem(Files.copy(example, copy))) {
+            Files.delete(jar.getPath("com/example/billing/NightlyBilling.class"));
+            Files.delete(jar.getPath("com/example/billing/Payments.class"));
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return copy.toString();
     }
 
     /** The instances go from the release to the present library one by one, and then back. */
@@ -295,7 +310,6 @@ class RollingDeploymentsTest {
         command.addAll(options);
         command.addAll(List.of(
                 "com.example.billing.BillingApplication",
-                "--billing.cron=-",
                 "--mandate.candidate=" + name,
                 "--spring.datasource.hikari.maximum-pool-size=8",
                 "--spring.datasource.url=" + postgres.getJdbcUrl("postgres", "postgres")));

@@ -51,7 +51,7 @@ public final class SideBySide implements Callable<Integer> {
             names = {"--benchmarks", "--rows"},
             defaultValue = "all",
             description = "Comma-separated: start, cold, cas, reads, rss, fanout, renew, idle, grant, handover, "
-                    + "failover, groups. Default: all.")
+                    + "failover, rolling, groups. Default: all.")
     private String benchmarks = "all";
 
     @Option(names = "--only", description = "etcd or mandate: measure one product, without ratios.")

@@ -1,6 +1,7 @@
 package io.mandate.docs;
 
 import io.mandate.server.FreePorts;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Follows a tutorial of the release, or a script of the same form, with the jars that this build has just made. Unlike
@@ -46,7 +48,10 @@ final class ReleasedScript {
     /** Returns all that was printed. */
     static String run(String script, Path home, Map<String, String> variables) throws IOException {
         Path scratch = Files.createTempDirectory(home, "script");
-        String jars = System.getProperty("java.class.path");
+        // The outbox starts wherever its jar is, and no program of the release has that.
+        String jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(jar -> !jar.contains("library/outbox/") && !jar.contains("/mandate-outbox/"))
+                .collect(Collectors.joining(File.pathSeparator));
         Map<String, String> environment = new HashMap<>(variables);
         environment.putAll(Map.of(
                 "ROOT", Project.ROOT.toString(),

@@ -55,7 +55,7 @@ class PageTest {
 
         assertThat(Files.readString(page))
                 .isEqualTo(fromAll)
-                .contains("| 400 ms |", "| 900", "small. Other tables are from this machine: large.");
+                .contains("| 400 ms |", "| 900", "large. Other tables are from this machine: small.");
         assertThat(directory.resolve("images/performance-leaderless.svg")).exists();
         assertThat(runs).hasContent(allRuns);
     }

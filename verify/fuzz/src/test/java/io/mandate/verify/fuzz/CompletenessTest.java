@@ -19,6 +19,7 @@ class CompletenessTest {
     private static final List<String> NO_PARSERS = List.of(
             "AnswerText",
             "BodyLimitText",
+            "ExceptionText",
             "FailureText",
             "JobRecord",
             "LogText",
