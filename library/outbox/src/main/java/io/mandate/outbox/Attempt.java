@@ -252,8 +252,9 @@ final class Attempt implements Delivery {
         if (!parts.outcomes().complete(transaction, claim)) {
             throw new OutboxException(
                     "attempt " + claim.attempt() + " of message " + claim.id()
-                            + " has lost its lease, or its transaction is in another database than the"
-                            + " outbox, so it writes nothing",
+                            + " writes nothing, because another attempt has taken the message over. If that"
+                            + " happens to every"
+                            + " message, the transaction is in another database than the outbox",
                     null);
         }
     }

@@ -97,7 +97,7 @@ public record JdbcOptions(
 
     /**
      * Returns a copy with which the store uses PostgreSQL's {@code LISTEN} in addition to polling, so that a successor
-     * leads within milliseconds after the leader resigns. Set this option in all processes of an election.
+     * leads within half a second after the leader resigns. Set this option in all processes of an election.
      *
      * <p>While it is open, the store keeps one connection for listening, either borrowed from {@code direct} or
      * {@linkplain JdbcStore#on(DataSource, JdbcOptions) opened with the settings of that pool}. If {@code direct} is

@@ -137,13 +137,13 @@ final class CandidateRequests {
                     : ahead.size() == 1 ? 2 : EMULATED_TTLS_MAX;
             LOG.info(
                     "candidate-waits election={} candidate={} leader={} behind={} ahead={} if-they-are-dead=\"it"
-                            + " leads within about {}\"",
+                            + " leads after at most about {} ms\"",
                     LogText.word(options.name()),
                     LogText.word(options.candidate()),
                     LogText.word(ahead.get(0)),
                     LogText.word(ahead.getLast()),
                     ahead.size(),
-                    ttl.multipliedBy(ttls));
+                    ttl.multipliedBy(ttls).toMillis());
         }
     }
 

@@ -44,9 +44,8 @@ public record StoreProperties(
      * @param table Name of the store's table, optionally qualified with its schema.
      * @param replication How the database is replicated, which tells the store whether a failover can lose commits:
      *     'undeclared', 'synchronous' or 'asynchronous'.
-     * @param notifications Whether to use PostgreSQL's LISTEN and NOTIFY, with which a hand-over takes milliseconds. A
-     *     store that borrows from the application's pool keeps one connection for this. A store at a JDBC URL always
-     *     listens.
+     * @param notifications Whether to use PostgreSQL's LISTEN and NOTIFY, with which a hand-over is faster. A store
+     *     that borrows from the application's pool keeps one connection for this. A store at a JDBC URL always listens.
      * @param ownConnections Whether the store opens its own connections with the settings of the application's pool, so
      *     that an exhausted pool cannot block lease renewals. If false, the store borrows from the pool. Defaults to
      *     true unless CRaC is on the class path.
