@@ -109,7 +109,7 @@ class KillLoopTest {
     @Timeout(600)
     void aFullStoreThatDropsItsHistoryLosesNothing() {
         try (ProcessCluster cluster = ProcessCluster.of(
-                        TestedServer.mandate(), 3, directory, "--quota-backend-bytes=2MB")
+                        TestedServer.mandate(), 3, directory, "--quota-backend-bytes=500KB")
                 .start()) {
             FaultLoop.Report report = FaultLoop.run(
                     cluster,
