@@ -7,13 +7,13 @@ import static example.sessions.Rig.term;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.election.internal.TermAccess;
-import io.mandate.election.internal.TermState;
 import com.zaxxer.hikari.HikariDataSource;
 import example.jobs.Database;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.internal.Proxies;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermState;
 import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
