@@ -25,6 +25,7 @@ class TriggeredJobTest {
     private final Jobs jobs = fleet.join("operator").jobs();
     private Duration runsTake = Duration.ZERO;
     private boolean wasInterrupted;
+    private boolean isRefusedWhenItWakes;
     private boolean triggerFails;
     private boolean isDescribed = true;
 
@@ -93,6 +94,9 @@ class TriggeredJobTest {
             runsTake = Duration.ZERO;
             fleet.slowWork("job", takes).run(term, slot);
             wasInterrupted |= Thread.interrupted();
+            if (isRefusedWhenItWakes && !takes.isZero()) {
+                throw new TermEndedException("the database has refused it", TermEnd.SUPERSEDED);
+            }
         });
         return election;
     }
@@ -250,6 +254,20 @@ class TriggeredJobTest {
         assertThat(List.of(status().runs(), status().failures(), status().skips()))
                 .containsExactly(1L, 0L, 0L);
         assertThat(fleet.soon(jobs.unfinished("job")).slots()).isEmpty();
+    }
+
+    @Test
+    void aRunThatAGuardRefusesAfterItsTermIsLoggedAsAbortedAndNotAsAnError() {
+        runsTake = Duration.ofSeconds(60);
+        isRefusedWhenItWakes = true;
+        delay("first", 3_600, 0);
+        fleet.at(2, () -> delay("second", 3_600, 0));
+        freezeAt(20, "first", 20);
+        fleet.runUntil(100);
+
+        assertThat(fleet.log.of("scheduled-run-failed")).isEmpty();
+        assertThat(fleet.log.of("scheduled-run-cut-off")).hasSize(1);
+        assertThat(status().failures()).isOne();
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.mandate.election.internal.jobs.machine;
 
 import io.mandate.election.JobRun;
+import io.mandate.election.TermEnd;
+import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.jobs.machine.JobState.Claims;
 import io.mandate.election.internal.jobs.machine.JobState.Inheriting;
 import io.mandate.election.internal.jobs.machine.JobState.Late;
@@ -80,7 +82,9 @@ record Outlaster(String name, Records records, JobRules rules, Step step) {
     }
 
     JobState returned(JobsEvent.Returned work) {
-        if (work.run().result() != JobRun.Result.CUT_OFF) {
+        if (work.thrown() instanceof TermEndedException ended && ended.reason().orElse(null) == TermEnd.SUPERSEDED) {
+            records.report(log -> log.returnedUncounted(work.run(), "another leader has taken over"));
+        } else if (work.run().result() != JobRun.Result.CUT_OFF) {
             records.report(log -> log.returned(work.run(), work.thrown()));
         } else if (work.hasBegun()) {
             records.report(log -> log.returnedUncounted(work.run(), "its term is over"));
