@@ -5,6 +5,7 @@ import static io.mandate.formats.library.HistoryFixture.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Election;
+import io.mandate.election.Schedule;
 import io.mandate.formats.library.HistoryFixture;
 import io.mandate.formats.library.JobsFixture;
 import java.io.IOException;
@@ -31,7 +32,8 @@ class HistoryTest extends OnReleasedKeys {
         assertThat(HistoryFixture.describe(store)).hasSize(RUNS).isEqualTo(released);
 
         Election present = JobsFixture.candidate(store, runtime, "present", 1);
-        JobsFixture.job(present, JOB).startRuns(run -> {});
+        // By default, a run would drop the messages of a fixture that is more than a week old.
+        JobsFixture.job(present, JOB).failureMessagesKept(Schedule.PERIOD_MAX).startRuns(run -> {});
         HistoryFixture.runOnRequest(present.jobs());
 
         // The times of the release's latest run are rounded, now that it is an earlier one.
